@@ -79,6 +79,10 @@ public final class Topoxy {
         // Chunks of 1 MiB instead of 4 MiB. Java zeroes each new chunk, so even a single connection uses the memory of
         // a whole chunk.
         System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "7");
+        // Buffers start at a cache line. Otherwise, AMD processors need up to six times as long to copy into them.
+        System.getProperties().putIfAbsent("io.netty.allocator.directMemoryCacheAlignment", "64");
+        // Sampling buffers for leaks costs 2 to 3 % of the relay's CPU time. The tests check every buffer instead.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     /** Runs the command in the arguments and returns the exit code. Blocks while a proxy runs. */
