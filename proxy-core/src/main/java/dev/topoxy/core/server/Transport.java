@@ -77,8 +77,11 @@ enum Transport {
     private static final int ACCEPT_BACKLOG = 1024;
     private static final int MIN_READ_BYTES = 512;
     private static final int FIRST_READ_BYTES = 2048;
-    private static final int MAX_READ_BYTES = 64 * 1024;
-    private static final int READS_PER_EVENT = 4;
+
+    /** Large reads save CPU time, most of all before the code is compiled. Each slow reader keeps up to four. */
+    private static final int MAX_READ_BYTES = 128 * 1024;
+
+    private static final int READS_PER_EVENT = 2;
 
     /**
      * Limits for unsent bytes on one channel. Above the high mark, reading from the other side pauses. The high mark
@@ -86,7 +89,7 @@ enum Transport {
      * calls. Both sides use the same buffer sizes, because each side's input is the other's output.
      */
     private static final WriteBufferWaterMark WRITE_WATER_MARK =
-            new WriteBufferWaterMark(2 * MAX_READ_BYTES, (READS_PER_EVENT + 2) * MAX_READ_BYTES);
+            new WriteBufferWaterMark(MAX_READ_BYTES, READS_PER_EVENT * MAX_READ_BYTES + MAX_READ_BYTES / 2);
 
     abstract ServerChannel newServerChannel();
 
