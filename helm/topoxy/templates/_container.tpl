@@ -34,6 +34,7 @@ runAsGroup: 65532
 {{- if eq .Values.mode "sidecar" }}
 {{- /* Like the profile for sidecars in bin/topoxy. */}}
 - -XX:TieredStopAtLevel=1
+- -XX:NewSize=2m
 - -XX:+UnlockDiagnosticVMOptions
 - -XX:ArchiveRelocationMode=0
 {{- end }}
