@@ -82,12 +82,9 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "17.0.15, 17.0.16, -XX:ArchiveClassesAtExit=, -XX:SharedArchiveFile=",
-        "25.0.3, 25.0.4, -XX:AOTCache=, -XX:AOTCache="
-    })
+    @CsvSource({"17.0.15, 17.0.16, -XX:SharedArchiveFile=", "25.0.3, 25.0.4, -XX:AOTCache="})
     void a_cds_archive_is_only_used_with_the_same_java_version_and_jars(
-            String version, String update, String making, String using) throws Exception {
+            String version, String update, String option) throws Exception {
         Path program = home.resolve("bin/topoxy");
         Path jar = home.resolve("lib/proxy-app.jar");
         Files.createDirectories(jar.getParent());
@@ -96,10 +93,10 @@ class LauncherTest {
         Result made = run(program, Map.of("JAVA_HOME", java, "TOPOXY_SHARE_CLASSES", "yes"), "ignored");
         String archive = made.text()
                 .lines()
-                .filter(line -> line.startsWith(making))
+                .filter(line -> line.startsWith(option))
                 .findFirst()
                 .orElseThrow()
-                .substring(making.length());
+                .substring(option.length());
         assertThat(made.text().lines())
                 .contains("dev.topoxy.app.CdsTrainingRun")
                 .doesNotContain("ignored");
@@ -107,11 +104,11 @@ class LauncherTest {
         Files.writeString(Path.of(archive), "x");
 
         assertThat(run(program, Map.of("JAVA_HOME", java), "--check").text().lines())
-                .contains(using + archive)
+                .contains(option + archive)
                 .endsWith("dev.topoxy.app.Topoxy", "--check");
-        assertThat(run(program, Map.of("JAVA_HOME", java(update))).text()).doesNotContain(using);
+        assertThat(run(program, Map.of("JAVA_HOME", java(update))).text()).doesNotContain(option);
         Files.writeString(jar, "b");
-        assertThat(run(program, Map.of("JAVA_HOME", java)).text()).doesNotContain(using);
+        assertThat(run(program, Map.of("JAVA_HOME", java)).text()).doesNotContain(option);
     }
 
     @Test
