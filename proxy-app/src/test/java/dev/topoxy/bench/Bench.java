@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Runs the rounds. A workload that fails is reported and skipped. The results of the others are still written. */
 final class Bench {
@@ -64,39 +66,18 @@ final class Bench {
             samples.keep(Files.readString(earlier), options.workloads());
         }
         if (haproxy.isEmpty()) {
-            print("HAProxy is left out: there is no haproxy on the PATH (Debian: apt-get install haproxy)");
+            print("Skipping HAProxy: there is no haproxy on the PATH (Debian: apt-get install haproxy)");
         }
         print("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker ...");
-        List<Route> routes = new ArrayList<>();
         try (KafkaCluster cluster = KafkaCluster.start(spec())) {
-            try {
-                KafkaBroker broker = cluster.broker();
-                Bed bed = new Bed(options, cluster, broker.address(), DIRECTORY);
-                if (workloads.stream().anyMatch(workload -> !workload.tls())) {
-                    startRoutes(routes, broker, DIRECTORY);
-                }
-                tls.ifPresent(bedOfTls -> bedOfTls.startRoutes(routes, broker, haproxy));
-                for (Workload workload : workloads) {
-                    List<Route> its = routes.stream()
-                            .filter(route -> route.tls() == workload.tls())
-                            .toList();
-                    guard(workload.name(), () -> measure(workload, bed, its));
-                }
-                if (options.workloads().contains(Workloads.START)) {
-                    guard(Workloads.START, () -> measureStart(bed));
-                }
-                if (options.workloads().contains(Workloads.STORES)) {
-                    guard(Workloads.STORES, () -> measureStores(bed));
-                }
-                if (options.workloads().contains(Workloads.HEARTBEATS)) {
-                    guard(Workloads.HEARTBEATS, () -> measureHeartbeats(bed));
-                }
-                if (options.workloads().contains(Workloads.PAGE)) {
-                    guard(Workloads.PAGE, () -> measurePage(bed));
-                }
-            } finally {
-                routes.forEach(Route::close);
+            Bed bed = new Bed(options, cluster, cluster.broker().address(), DIRECTORY);
+            for (Workload workload : workloads) {
+                runIfSelected(workload.name(), () -> measure(workload, bed));
             }
+            runIfSelected(Workloads.START, () -> measureStart(bed));
+            runIfSelected(Workloads.STORES, () -> measureStores(bed));
+            runIfSelected(Workloads.HEARTBEATS, () -> measureHeartbeats(bed));
+            runIfSelected(Workloads.PAGE, () -> measurePage(bed));
         }
         print("Results: " + options.out().resolve("latest.md"));
         print(report().markdown());
@@ -121,11 +102,29 @@ final class Bench {
         return "PROXY" + new ArrayList<>(proxyPorts.keySet()).indexOf(proxy);
     }
 
+    /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
+    private void withRoutes(Workload workload, Bed bed, Consumer<List<Route>> action) {
+        KafkaBroker broker = bed.cluster().broker();
+        List<Route> routes = new ArrayList<>();
+        try {
+            if (workload.tls()) {
+                tls.orElseThrow().startRoutes(routes, broker, haproxy);
+            } else {
+                startRoutes(routes, broker, DIRECTORY);
+            }
+            action.accept(routes);
+        } finally {
+            routes.forEach(Route::close);
+        }
+    }
+
     private void startRoutes(List<Route> routes, KafkaBroker broker, Path directory) {
         routes.add(new DirectRoute(broker.address()));
         haproxy.ifPresent(program -> routes.add(
                 HaProxy.start(program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), directory)));
-        routes.add(TopoxyRoute.start(broker.address(), directory.resolve("topoxy.log")));
+        for (String profile : TopoxyRoute.PROFILES) {
+            routes.add(TopoxyRoute.start(profile, broker.address(), directory));
+        }
         options.proxies()
                 .forEach((name, command) -> routes.add(CommandProxy.start(
                         name,
@@ -140,7 +139,10 @@ final class Bench {
         void run() throws IOException;
     }
 
-    private void guard(String workload, Step step) throws IOException {
+    private void runIfSelected(String workload, Step step) throws IOException {
+        if (!options.workloads().contains(workload)) {
+            return;
+        }
         try {
             step.run();
         } catch (RuntimeException | IOException e) {
@@ -151,17 +153,39 @@ final class Bench {
         report().write(options.out());
     }
 
-    private void measure(Workload workload, Bed bed, List<Route> routes) {
+    private void measure(Workload workload, Bed bed) {
         print(workload.name() + ": preparing ...");
         workload.prepare(bed);
-        for (int round = 0; round <= options.rounds(); round++) {
-            for (Route route : routes) {
-                Map<Metric, Double> figures = workload.run(bed, route);
-                for (Map.Entry<Metric, Double> figure : figures.entrySet()) {
-                    samples.add(new Sample(workload.name(), route.name(), round, figure.getKey(), figure.getValue()));
-                }
-                print(workload.name() + ", round " + round + ", " + route.name() + ": " + figures);
-            }
+        IntStream rounds = IntStream.rangeClosed(1, options.rounds());
+        if (workload.cold()) {
+            rounds.forEach(round -> withRoutes(workload, bed, routes -> measureRound(workload, bed, routes, round)));
+        } else {
+            withRoutes(workload, bed, routes -> {
+                routes.forEach(route -> warmUp(workload, bed, route));
+                rounds.forEach(round -> measureRound(workload, bed, routes, round));
+            });
+        }
+    }
+
+    private static void warmUp(Workload workload, Bed bed, Route route) {
+        route.process().ifPresent(process -> {
+            int runs = WarmUp.untilStable(() -> {
+                double before = process.cpuSeconds();
+                workload.run(bed, route);
+                return process.cpuSeconds() - before;
+            });
+            print(workload.name() + ", " + route.name() + ": warmed up with " + runs + " runs");
+        });
+    }
+
+    /** Measures each route once. Each round starts with another route, so that the order favors none of them. */
+    private void measureRound(Workload workload, Bed bed, List<Route> routes, int round) {
+        for (int i = 0; i < routes.size(); i++) {
+            Route route = routes.get((round - 1 + i) % routes.size());
+            Map<Metric, Double> results = workload.run(bed, route);
+            results.forEach(
+                    (metric, value) -> samples.add(new Sample(workload.name(), route.name(), round, metric, value)));
+            print(workload.name() + ", round " + round + ", " + route.name() + ": " + results);
         }
     }
 

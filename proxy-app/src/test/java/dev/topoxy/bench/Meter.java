@@ -47,6 +47,7 @@ final class Meter {
         Map<Metric, Double> figures = new EnumMap<>(Metric.class);
         process.ifPresent(figure -> {
             figures.put(Metric.RSS_MEBIBYTES, figure.rssMebibytes());
+            figures.put(Metric.PRIVATE_MEBIBYTES, figure.privateMebibytes());
             figures.put(Metric.PEAK_RSS_MEBIBYTES, figure.peakRssMebibytes());
         });
         return figures;

@@ -15,6 +15,7 @@ enum Metric {
     READY_MILLIS("ready ms", 0),
     HEAP_MEBIBYTES("heap MiB", 1),
     RSS_MEBIBYTES("RSS MiB", 0),
+    PRIVATE_MEBIBYTES("private MiB", 0),
     PEAK_RSS_MEBIBYTES("peak RSS MiB", 0);
 
     final String label;

@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * Options of a benchmark.
  *
- * @param rounds number of counted rounds; they follow one warm-up round, which is reported separately
+ * @param rounds number of counted rounds, which follow the warm-up
  * @param gigabytes payload per throughput run, in units of 10^9 bytes
  * @param workloads names of {@link Workloads}
  * @param rate requests per second of the latency workloads
@@ -32,20 +32,20 @@ record Options(
         Path out) {
 
     static final String USAGE = """
-            usage: ./bench [OPTIONS]
-              --rounds N            counted rounds, after one that is reported by itself (5)
-              --gb X                payload of each throughput run in 10^9 bytes (1)
-              --workloads A,B,...   of: %s (all)
-              --rate N              requests per second of the latency workloads (1000)
-              --seconds N           length of a latency run (20)
-              --jdks HOME,HOME,...  JDKs whose start is measured (the one that runs this)
-              --proxy NAME=COMMAND  one more proxy; may be repeated. COMMAND becomes the proxy by exec and may hold
-                                    {listen} and {port}: where it is to listen (61 ports after it are free too),
-                                    {broker}: a broker that advertises itself,
-                                    {tcp-broker}: the same broker, which advertises {listen}
-              --out DIR             where latest.md and latest.csv go (proxy-app/target/bench)
-              --publish             write them to docs/benchmarks instead
-            Workloads that are not measured keep the figures that these files have of them.
+            usage: proxy-app/bench [OPTIONS]
+              --rounds N            number of rounds after the warm-up (default: 5)
+              --gb X                payload of each throughput run in 10^9 bytes (default: 1)
+              --workloads A,B,...   workloads to run (default: all): %s
+              --rate N              requests per second of the latency workloads (default: 1000)
+              --seconds N           duration of each latency run (default: 20)
+              --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
+              --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
+                                    {listen}, {port}  address and port to listen on; the next 61 ports are also free
+                                    {broker}          broker listener that advertises the broker's address
+                                    {tcp-broker}      broker listener that advertises {listen}
+              --out DIR             directory for latest.md and latest.csv (default: proxy-app/target/bench)
+              --publish             writes these files to docs/benchmarks
+            Existing results of other workloads are kept.
             """.formatted(String.join(", ", Workloads.names()));
 
     static Options parse(List<String> args, Path module) {

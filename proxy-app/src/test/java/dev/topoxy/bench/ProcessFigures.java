@@ -23,6 +23,11 @@ record ProcessFigures(long pid) {
         return status("VmRSS");
     }
 
+    /** Returns the resident memory without unchanged pages of files, which processes share. */
+    double privateMebibytes() {
+        return status("RssAnon");
+    }
+
     double peakRssMebibytes() {
         return status("VmHWM");
     }

@@ -26,9 +26,9 @@ final class Report {
     }
 
     String markdown() {
-        StringBuilder text = new StringBuilder("# Figures of `./bench`\n\n");
+        StringBuilder text = new StringBuilder("# Results of `proxy-app/bench`\n\n");
         facts.forEach(fact -> text.append("- ").append(fact).append('\n'));
-        text.append("\nMedian (lowest-highest) of interleaved rounds. *First round* is the warm-up.\n");
+        text.append("\nMedian (lowest-highest) of interleaved rounds. The warm-up is not included.\n");
         for (String workload : samples.workloads()) {
             table(text, workload);
             ratios(text, workload);
@@ -41,9 +41,7 @@ final class Report {
         text.append("\n## ").append(workload).append("\n\n");
         text.append(samples.run(workload)).append("\n\n| |");
         metrics.forEach(metric -> text.append(' ').append(metric.label).append(" |"));
-        metrics.forEach(
-                metric -> text.append(" first round ").append(metric.label).append(" |"));
-        text.append("\n|---|").append("---:|".repeat(2 * metrics.size())).append('\n');
+        text.append("\n|---|").append("---:|".repeat(metrics.size())).append('\n');
         for (String subject : samples.subjects(workload)) {
             text.append("| ").append(subject).append(" |");
             for (Metric metric : metrics) {
@@ -52,12 +50,6 @@ final class Report {
                                 .map(spread -> spread(spread, metric.decimals))
                                 .orElse(""))
                         .append(" |");
-            }
-            for (Metric metric : metrics) {
-                text.append(' ');
-                samples.first(workload, subject, metric)
-                        .ifPresent(value -> text.append(number(value, metric.decimals)));
-                text.append(" |");
             }
             text.append('\n');
         }
@@ -90,7 +82,7 @@ final class Report {
         List<String> wanted = List.of(
                 DirectRoute.NAME,
                 HaProxy.NAME,
-                subject.replace("Topoxy, ", "empty main, "),
+                subject.replaceFirst("Topoxy \\w+, ", "empty main, "),
                 subject.replace(", 10000 groups", ", 10 groups"));
         return samples.subjects(workload).stream()
                 .filter(other -> !other.equals(subject) && wanted.contains(other))

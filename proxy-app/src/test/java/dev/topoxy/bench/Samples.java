@@ -109,10 +109,6 @@ final class Samples {
         return of(workload).map(Sample::metric).distinct().sorted().toList();
     }
 
-    OptionalDouble first(String workload, String subject, Metric metric) {
-        return value(workload, subject, metric, 0);
-    }
-
     /** Summarizes the counted rounds. */
     Optional<Spread> spread(String workload, String subject, Metric metric) {
         return Spread.of(of(workload)

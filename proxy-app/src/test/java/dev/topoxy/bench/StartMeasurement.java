@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -52,25 +53,35 @@ final class StartMeasurement {
         for (Path jdk : bed.options().jdks()) {
             String java = "JDK " + version(jdk);
             double empty = Double.MAX_VALUE;
-            double topoxy = Double.MAX_VALUE;
-            double rss = 0;
             for (int i = 0; i < STARTS_PER_ROUND; i++) {
                 empty = Math.min(empty, emptyMain(jdk));
-                String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-                long start = System.nanoTime();
-                try (ChildJvm jvm = launch(jdk, listen)) {
-                    awaitResponse(listen, jvm);
-                    topoxy = Math.min(topoxy, (System.nanoTime() - start) / NANOS_PER_MILLI);
-                    if (i == STARTS_PER_ROUND - 1) {
-                        LockSupport.parkNanos(SETTLE_NANOS);
-                        rss = new ProcessFigures(jvm.pid()).rssMebibytes();
-                    }
-                }
             }
             samples.add(new Sample(Workloads.START, "empty main, " + java, round, Metric.START_MILLIS, empty));
-            samples.add(new Sample(Workloads.START, "Topoxy, " + java, round, Metric.START_MILLIS, topoxy));
-            samples.add(new Sample(Workloads.START, "Topoxy, " + java, round, Metric.RSS_MEBIBYTES, rss));
+            for (String profile : TopoxyRoute.PROFILES) {
+                String subject = "Topoxy " + profile + ", " + java;
+                measure(jdk, profile)
+                        .forEach((metric, value) -> samples.add(new Sample(Workloads.START, subject, round, metric, value)));
+            }
         }
+    }
+
+    private Map<Metric, Double> measure(Path jdk, String profile) {
+        Map<Metric, Double> results = new EnumMap<>(Metric.class);
+        for (int i = 1; i <= STARTS_PER_ROUND; i++) {
+            String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+            long start = System.nanoTime();
+            try (ChildJvm jvm = launch(jdk, profile, listen)) {
+                awaitResponse(listen, jvm);
+                results.merge(Metric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
+                if (i == STARTS_PER_ROUND) {
+                    LockSupport.parkNanos(SETTLE_NANOS);
+                    ProcessFigures process = new ProcessFigures(jvm.pid());
+                    results.put(Metric.RSS_MEBIBYTES, process.rssMebibytes());
+                    results.put(Metric.PRIVATE_MEBIBYTES, process.privateMebibytes());
+                }
+            }
+        }
+        return results;
     }
 
     private static String version(Path jdk) throws IOException {
@@ -81,11 +92,11 @@ final class StartMeasurement {
         return release.getProperty("JAVA_VERSION", "of an unknown version").replace("\"", "");
     }
 
-    private ChildJvm launch(Path jdk, String listen) {
+    private ChildJvm launch(Path jdk, String profile, String listen) {
         String home = System.getProperty("topoxy.distribution", "");
         return ChildJvm.startScript(
                 "topoxy",
-                List.of(home + "/bin/topoxy", "--bootstrap-servers", bed.direct(), "--listen", listen),
+                List.of(home + "/bin/topoxy", "--profile", profile, "--bootstrap-servers", bed.direct(), "--listen", listen),
                 Map.of("JAVA_HOME", jdk.toString()),
                 bed.directory().resolve("start.log"));
     }

@@ -2,20 +2,23 @@ package dev.topoxy.bench;
 
 import dev.topoxy.testkit.ProxyProcess;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
-/** The Topoxy distribution with default settings. */
-record TopoxyRoute(ProxyProcess proxy) implements Route {
+/** The Topoxy distribution with default settings and the given {@code --profile}. */
+record TopoxyRoute(String profile, ProxyProcess proxy) implements Route {
 
-    static final String NAME = "Topoxy";
+    static final String DEFAULT_PROFILE = "gateway";
+    static final List<String> PROFILES = List.of(DEFAULT_PROFILE, "sidecar");
 
-    static TopoxyRoute start(String broker, Path log) {
-        return new TopoxyRoute(ProxyProcess.inFrontOf(broker, log));
+    static TopoxyRoute start(String profile, String broker, Path directory) {
+        Path log = directory.resolve("topoxy-" + profile + ".log");
+        return new TopoxyRoute(profile, ProxyProcess.inFrontOf(broker, log, "--profile", profile));
     }
 
     @Override
     public String name() {
-        return NAME;
+        return "Topoxy " + profile;
     }
 
     @Override

@@ -12,6 +12,11 @@ interface Workload {
         return false;
     }
 
+    /** Returns whether every round uses newly started proxies. */
+    default boolean cold() {
+        return name().endsWith("-cold");
+    }
+
     /** Creates topics and records directly at the broker. Called once before the first round. */
     void prepare(Bed bed);
 

@@ -25,6 +25,7 @@ final class Workloads {
     private static final List<Workload> ALL = List.of(
             new ConsumeWorkload("consume-100b", 100, PARTITIONS, 0, false),
             new ConsumeWorkload("consume-1k", KIB, PARTITIONS, 0, false),
+            new ConsumeWorkload("consume-1k-cold", KIB, PARTITIONS, 0, false),
             new ConsumeWorkload("consume-100k", 100 * KIB, PARTITIONS, 0, false),
             new ConsumeWorkload("consume-1k-500-partitions", KIB, MANY, 0, false),
             new ConsumeWorkload("consume-1k-100-idle", KIB, PARTITIONS, 100, false),
@@ -32,6 +33,7 @@ final class Workloads {
             new ConsumeWorkload("consume-1k-tls", KIB, PARTITIONS, 0, true),
             new ProduceWorkload("produce-100b", 100, PARTITIONS, false),
             new ProduceWorkload("produce-1k", KIB, PARTITIONS, false),
+            new ProduceWorkload("produce-1k-cold", KIB, PARTITIONS, false),
             new ProduceWorkload("produce-100k", 100 * KIB, PARTITIONS, false),
             new ProduceWorkload("produce-1k-500-partitions", KIB, MANY, false),
             new ProduceWorkload("produce-1k-tls", KIB, PARTITIONS, true),
