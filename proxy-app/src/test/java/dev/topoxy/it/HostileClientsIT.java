@@ -1,7 +1,6 @@
 package dev.topoxy.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.hostile.Attack;
@@ -29,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,10 +45,13 @@ class HostileClientsIT {
     private static final String SELECTED = System.getProperty("hostile.attacks", "");
 
     /**
-     * Whether the attacks target another proxy in front of the same broker. The difference between such a run and a
-     * normal one is caused by the proxy, not by the load on the machine and on the broker.
+     * Whether the same normal clients also use a second proxy, which is not attacked. They share the machine and the
+     * broker with the others, so the difference in latency is caused by the attacked proxy.
      */
     private static final boolean CONTROL = Boolean.getBoolean("hostile.control");
+
+    /** How long latency is measured without attacks. */
+    private static final long QUIET_SECONDS = Math.max(5, Math.round(1.5 * MINUTES));
 
     /** The maximum time that a normal client may wait. It allows for a busy machine. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(15);
@@ -99,7 +102,6 @@ class HostileClientsIT {
     /** Large requests wait for memory, and all other requests are rejected with a retriable error. */
     @Test
     void full_heap_shares_cause_retriable_errors_and_are_released_afterwards() throws Exception {
-        assumeFalse(CONTROL, "the heap shares of the attacked proxy are not measured");
         List<Attack> attacks = named("large-descriptions", "long-names", "many-metrics", "describe-all", "drawings");
         Result result =
                 attack("full-shares", attacks, attacks.size(), elapsed -> elapsed.toMinutes() >= 6 || areAllFull());
@@ -151,18 +153,20 @@ class HostileClientsIT {
     /** Attacks a new proxy while normal clients use it, and checks afterwards that it has released all resources. */
     private Result attack(String name, List<Attack> attacks, int atATime, Predicate<Duration> isEnough)
             throws Exception {
-        String attackedAdmin = CONTROL ? "127.0.0.1:" + FreePorts.one() : admin;
+        String controlName = name + "-control";
+        String controlAdmin = "127.0.0.1:" + FreePorts.one();
         try (ProxyProcess proxy = start(name, admin);
-                ProxyProcess attacked = CONTROL ? start(name + "-attacked", attackedAdmin) : proxy;
-                NormalClients clients = NormalClients.start(cluster, proxy.bootstrap(), admin, name)) {
-            TimeUnit.SECONDS.sleep(5);
-            report("before the attacks", clients.figures());
+                NormalClients clients = NormalClients.start(cluster, proxy.bootstrap(), admin, name);
+                ProxyProcess controlProxy = CONTROL ? start(controlName, controlAdmin) : null;
+                NormalClients control = controlProxy == null
+                        ? null
+                        : NormalClients.start(cluster, controlProxy.bootstrap(), controlAdmin, controlName)) {
+            TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+            report("before the attacks", clients, control);
 
-            Attacks attack =
-                    new Attacks(new Target(attacked.bootstrap(), attackedAdmin, LARGE_TOPIC), attacked.jvm()::isAlive);
+            Attacks attack = new Attacks(new Target(proxy.bootstrap(), admin, LARGE_TOPIC), proxy.jvm()::isAlive);
             attack.run(attacks, atATime, isEnough);
-            List<Probe.Figures> during = clients.figures();
-            report("during the attacks", during);
+            List<Probe.Figures> during = report("during the attacks", clients, control);
             assertThat(proxy.jvm().isAlive()).as(proxy.jvm().logTail()).isTrue();
             assertThat(during)
                     .as("clients that waited for more than " + LONGEST_WAIT)
@@ -173,18 +177,23 @@ class HostileClientsIT {
 
             attack.deleteGroups();
             Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(this::assertHeapSharesAreFree);
-            clients.figures();
-            TimeUnit.SECONDS.sleep(5);
-            List<Probe.Figures> afterwards = clients.figures();
-            report("after the attacks", afterwards);
+            report("during the cleanup", clients, control);
+            TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+            List<Probe.Figures> afterwards = report("after the attacks", clients, control);
             assertThat(afterwards).allMatch(figures -> figures.successes() > 0);
             clients.assertComplete();
             return new Result(attack.outcomes(), metrics);
         }
     }
 
-    private static void report(String when, List<Probe.Figures> figures) {
+    /** Prints the latencies since the last report, and returns those of the attacked proxy. */
+    private static List<Probe.Figures> report(String when, NormalClients clients, @Nullable NormalClients control) {
+        List<Probe.Figures> figures = clients.figures();
         figures.forEach(each -> System.out.println(when + ": " + each));
+        if (control != null) {
+            control.figures().forEach(each -> System.out.println(when + ", control: " + each));
+        }
+        return figures;
     }
 
     private ProxyProcess start(String name, String admin) throws IOException {
