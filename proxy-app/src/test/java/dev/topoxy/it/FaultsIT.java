@@ -100,6 +100,9 @@ class FaultsIT {
                 during(links, new FaultyLink.Lost());
                 // Lost bytes are never sent again, so the connections are unusable.
                 links.forEach(FaultyLink::reset);
+                links.forEach(link -> link.set(CLEAR));
+                // A client that has reconnected before the links were clear has lost bytes too.
+                links.forEach(FaultyLink::reset);
             }
         };
 
