@@ -58,6 +58,9 @@ final class Demo {
     }
 
     private void run() throws InterruptedException, IOException {
+        say("Downloading Kafka, if necessary ...");
+        KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3);
+        KafkaArtifacts.streamsClassPath(KafkaArtifacts.V4_4);
         say("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker ...");
         try (KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3)) {
             String listen = "127.0.0.1:" + FreePorts.preferred(LISTEN, ProxyProcess.PORTS);
@@ -113,7 +116,8 @@ final class Demo {
             awaitLine(shop, "shop, version 1: RUNNING");
             awaitLine(dashboard, "dashboard: RUNNING");
             NativeTopology.awaitAvailable(bootstrap, SHOP);
-            say("Both are running. The shop is too slow for one of its partitions. The page shows which one.");
+            say("Both are running. Their first numbers arrive within 15 seconds.");
+            say("The shop is too slow for one partition of \"orders\". Select \"shop\" on the page to see which one.");
             say("");
             if (exit) {
                 say(new KafkaTools(KafkaArtifacts.V4_4)
@@ -141,7 +145,7 @@ final class Demo {
             say("Stopping version 1 ...");
             old.stop();
             NativeTopology.awaitNode(bootstrap, SHOP, "by-country-repartition-filter");
-            say("Version 2 continues where version 1 stopped. It works off the delay, as the page shows.");
+            say("Version 2 continues where version 1 stopped. The page shows how it catches up.");
             if (!exit) {
                 say("");
                 say("Everything keeps running. Press Ctrl-C to stop it. Nothing is left behind.");
