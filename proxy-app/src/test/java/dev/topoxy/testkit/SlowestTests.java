@@ -10,10 +10,10 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
-/** Prints the five slowest tests that took at least a second. JUnit finds this class as a service. */
+/** Prints the ten slowest tests that took at least a second. JUnit finds this class as a service. */
 public final class SlowestTests implements TestExecutionListener {
 
-    private static final int PRINTED = 5;
+    private static final int PRINTED = 10;
 
     private final Map<TestIdentifier, Long> startedAt = new ConcurrentHashMap<>();
     private final Map<String, Duration> took = new ConcurrentHashMap<>();
