@@ -26,6 +26,9 @@ public final class ConfigReference {
             column, and the exit code is 2. Containers without a file can pass its text in the environment variable
             `TOPOXY_CONFIG`.
 
+            Messages and the documentation name a setting by its path, such as `admin.listen`. In the file, nest it in its
+            section: `admin: {listen: none}`. The headings below are the sections.
+
             In values, `${NAME}` is replaced with an environment variable. `${NAME:-default}` uses the default if the variable is
             unset or empty. Write `$$` for a dollar sign. Relative paths are resolved against the installation directory. YAML
             aliases are not supported.

@@ -476,6 +476,22 @@ class ConfigErrorsTest {
     }
 
     @Test
+    void a_setting_that_is_written_as_a_path_is_shown_as_nested_yaml() throws IOException {
+        assertThat(errors("admin.listen: none\ntelemetry.enabled: false\nclusters:\n  - upstream.tls: {}\n" + SERVERS))
+                .containsExactly(
+                        "1:1: admin.listen: must be nested: write admin: {listen: ...}",
+                        "2:1: telemetry.enabled: is in the wrong section: move it to clusters[]",
+                        "4:5: clusters[0].upstream.tls: must be nested: write upstream: {tls: ...}");
+    }
+
+    @Test
+    void a_misplaced_setting_is_reported_with_the_nearest_sections_that_accept_it() throws IOException {
+        assertThat(errors("clusters:\n  - ssl.truststore.location: ca.pem\n" + SERVERS))
+                .containsExactly("2:5: clusters[0].ssl.truststore.location: is in the wrong section: move it to"
+                        + " clusters[].tls or clusters[].upstream.tls");
+    }
+
+    @Test
     void a_missing_plugins_directory_is_an_error_only_if_it_was_configured() throws IOException {
         assertThat(errors("clusters:\n  - topology.description: {plugins.directory: nowhere}\n" + SERVERS))
                 .containsExactly("2:47: clusters[0].topology.description.plugins.directory: '"
