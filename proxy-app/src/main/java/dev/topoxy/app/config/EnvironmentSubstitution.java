@@ -51,6 +51,9 @@ final class EnvironmentSubstitution {
             throw new IllegalArgumentException("'${' is not followed by the name of an environment variable: write"
                     + " ${NAME} or ${NAME:-default}, or $$ for a dollar sign");
         }
+        if (reference.contains("${")) {
+            throw new IllegalArgumentException("the default of " + name + " contains a variable: write a fixed value");
+        }
         String set = environment.getOrDefault(name, "");
         if (separator >= 0) {
             return set.isEmpty() ? reference.substring(separator + 2) : set;

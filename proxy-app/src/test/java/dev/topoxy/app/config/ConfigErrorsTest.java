@@ -492,6 +492,12 @@ class ConfigErrorsTest {
     }
 
     @Test
+    void a_default_cannot_contain_another_variable() throws IOException {
+        assertThat(errors("admin:\n  token: ${TOKEN:-${ANOTHER_ADMIN_TOKEN}}\nclusters:\n  -\n" + SERVERS))
+                .containsExactly("2:10: admin.token: the default of TOKEN contains a variable: write a fixed value");
+    }
+
+    @Test
     void a_missing_plugins_directory_is_an_error_only_if_it_was_configured() throws IOException {
         assertThat(errors("clusters:\n  - topology.description: {plugins.directory: nowhere}\n" + SERVERS))
                 .containsExactly("2:47: clusters[0].topology.description.plugins.directory: '"
