@@ -24,6 +24,8 @@ final class Types {
 
     static final Single<String> TEXT = new Single<>("text", text -> text);
 
+    static final Single<String> NON_EMPTY_TEXT = matching("text", Pattern.compile("(?s).+"), "is empty: write a value");
+
     static final Single<String> SECRET = new Single<>("text", text -> {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("is empty: write the password, or remove the key");

@@ -43,7 +43,7 @@ final class UpstreamSection {
             Types.oneOf(Mechanism.class, mechanism -> mechanism.saslName),
             "SASL mechanism of the proxy's login.");
     private static final Key<String> USERNAME =
-            Key.optional("sasl.username", Types.TEXT, "none", "User name for PLAIN and SCRAM.");
+            Key.optional("sasl.username", Types.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
     private static final Key<String> PASSWORD = Key.optional(
             "sasl.password", Types.SECRET, "none", "Password for PLAIN and SCRAM. Best set as `${VARIABLE}`.");
     private static final Key<Path> PASSWORD_FILE = Key.optional(
@@ -54,7 +54,7 @@ final class UpstreamSection {
             "none",
             "Token endpoint of the identity provider, for OAUTHBEARER.");
     private static final Key<String> CLIENT_ID = Key.optional(
-            "sasl.oauthbearer.client.credentials.client.id", Types.TEXT, "none", "Client id for OAUTHBEARER.");
+            "sasl.oauthbearer.client.credentials.client.id", Types.NON_EMPTY_TEXT, "none", "Client id for OAUTHBEARER.");
     private static final Key<String> CLIENT_SECRET = Key.optional(
             "sasl.oauthbearer.client.credentials.client.secret",
             Types.SECRET,
@@ -72,7 +72,7 @@ final class UpstreamSection {
             "Scope to request for OAUTHBEARER, if the identity provider requires one.");
     private static final Key<String> CALLBACK_HANDLER = Key.optional(
             "sasl.login.callback.handler.class",
-            Types.TEXT,
+            Types.NON_EMPTY_TEXT,
             "none",
             "Class that provides the tokens for OAUTHBEARER, instead of a token endpoint. It implements Kafka's "
                     + "`AuthenticateCallbackHandler` and is loaded from `plugins.directory`. See "
@@ -133,6 +133,9 @@ final class UpstreamSection {
         Mechanism mechanism = configured.get();
         if (sasl.has(CALLBACK_HANDLER)) {
             return callbackHandler(sasl, mechanism, pluginsDirectory);
+        }
+        if (sasl.has(JAAS_CONFIG)) {
+            sasl.error(JAAS_CONFIG, "requires " + CALLBACK_HANDLER.name() + ": set that, or remove this setting");
         }
         if (mechanism == Mechanism.OAUTHBEARER) {
             require(sasl, mechanism, TOKEN_ENDPOINT);

@@ -498,6 +498,24 @@ class ConfigErrorsTest {
     }
 
     @Test
+    void an_empty_user_name_and_unused_login_options_are_errors() throws IOException {
+        assertThat(errors("""
+                        clusters:
+                          - bootstrap.servers: b:9092
+                            upstream:
+                              sasl:
+                                sasl.mechanism: PLAIN
+                                sasl.username: ${KAFKA_USER:-}
+                                sasl.password: secret
+                                sasl.jaas.config: Module required;
+                        """))
+                .containsExactly(
+                        "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: write a value",
+                        "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
+                                + " set that, or remove this setting");
+    }
+
+    @Test
     void a_missing_plugins_directory_is_an_error_only_if_it_was_configured() throws IOException {
         assertThat(errors("clusters:\n  - topology.description: {plugins.directory: nowhere}\n" + SERVERS))
                 .containsExactly("2:47: clusters[0].topology.description.plugins.directory: '"
