@@ -200,7 +200,8 @@ final class ClusterSection {
             if (isLocal || server.sameAs(listen) || server.sameAs(advertised)) {
                 cluster.error(
                         BOOTSTRAP_SERVERS,
-                        "'" + server + "' is the address of the proxy: set the addresses of the brokers");
+                        "'" + server + "' is the address of the proxy: set the addresses of the brokers, or change"
+                                + " listen");
             }
         }
     }

@@ -141,6 +141,10 @@ final class Types {
     }
 
     static HostPort hostPort(String text) {
+        if (text.contains("://")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' starts with a protocol: write only host:port, like broker1:9092");
+        }
         HostPort parsed;
         try {
             parsed = HostPort.parse(text);
@@ -166,6 +170,9 @@ final class Types {
         }
         if (url.getRawUserInfo() != null) {
             throw new IllegalArgumentException("contains a user name or password: set token instead");
+        }
+        if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
+            throw new IllegalArgumentException("has '_' in its host name, which Java does not allow: use another name");
         }
         // The message does not repeat the value, because it may contain a password.
         boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());

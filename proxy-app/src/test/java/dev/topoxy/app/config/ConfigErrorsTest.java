@@ -450,12 +450,12 @@ class ConfigErrorsTest {
                     "bootstrap server that is the proxy under another name",
                     "clusters:\n  - listen: 0.0.0.0:9092\n    advertised: a:9092\n    bootstrap.servers: localhost:9092\n",
                     "4:24: clusters[0].bootstrap.servers: 'localhost:9092' is the address of the proxy: set the addresses"
-                            + " of the brokers"),
+                            + " of the brokers, or change listen"),
             new Case(
                     "bootstrap server that is the proxy",
                     "clusters:\n  - listen: a:19092\n    bootstrap.servers: [b:9092, A:19092]\n",
                     "3:24: clusters[0].bootstrap.servers: 'A:19092' is the address of the proxy: set the addresses"
-                            + " of the brokers"),
+                            + " of the brokers, or change listen"),
             new Case(
                     "many errors in the order of the file",
                     "nonsense: 1\nclusters:\n  - listen: x\n    bootstrap.servers: y\nevent.loop.threads: many\n",
@@ -513,6 +513,17 @@ class ConfigErrorsTest {
                         "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: write a value",
                         "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
                                 + " set that, or remove this setting");
+    }
+
+    @Test
+    void addresses_that_other_programs_accept_are_rejected_with_the_reason() throws IOException {
+        assertThat(errors("clusters:\n  - bootstrap.servers: SASL_SSL://b:9092\n"
+                        + "    telemetry: {otlp: {url: 'http://otel_collector:4318'}}\n"))
+                .containsExactly(
+                        "2:24: clusters[0].bootstrap.servers: 'SASL_SSL://b:9092' starts with a protocol: write only"
+                                + " host:port, like broker1:9092",
+                        "3:29: clusters[0].telemetry.otlp.url: has '_' in its host name, which Java does not allow: use"
+                                + " another name");
     }
 
     @Test
