@@ -15,7 +15,11 @@ final class TopScreen {
     /** Number of lines before the first application. */
     static final int HEADER = 3;
 
-    private static final int NAME_WIDTH = 20;
+    private static final int MIN_NAME_WIDTH = 20;
+
+    /** Long names leave this much of a line for the other columns. */
+    private static final int RESERVED_WIDTH = 60;
+
     private static final String ROW = "%s %s %7s %7s %7s  %s";
     private static final int MAX_REBALANCES = 5;
 
@@ -28,14 +32,16 @@ final class TopScreen {
                 .filter(status -> list.path("counts").path(status).asInt() > 0)
                 .map(status -> ", " + list.path("counts").path(status).asInt() + " " + status)
                 .collect(Collectors.joining());
-        lines.add(list.path("cluster").asText() + ": " + list.path("total").asInt() + " applications" + counts);
+        int total = list.path("total").asInt();
+        int nameWidth = nameWidth(list.path("applications"), "application", width);
+        lines.add(list.path("cluster").asText() + ": " + total + " application" + (total == 1 ? "" : "s") + counts);
         lines.add("");
-        lines.add(ROW.formatted(" ", column("APPLICATION"), "IN/S", "BEHIND", "TASKS", "PROBLEM"));
-        list.path("applications").forEach(application -> lines.add(row(application)));
+        lines.add(ROW.formatted(" ", column("APPLICATION", nameWidth), "IN/S", "BEHIND", "TASKS", "PROBLEM"));
+        list.path("applications").forEach(application -> lines.add(row(application, nameWidth)));
         return fitted(lines, width);
     }
 
-    private static String row(JsonNode application) {
+    private static String row(JsonNode application, int nameWidth) {
         JsonNode problems = application.path("problems");
         String title = problems.isEmpty()
                 ? application.path("noMetrics").asText()
@@ -43,7 +49,7 @@ final class TopScreen {
                         + (problems.size() > 1 ? " (+" + (problems.size() - 1) + ")" : "");
         return ROW.formatted(
                 mark(application.path("status").asText()),
-                column(application.path("application").asText()),
+                column(application.path("application").asText(), nameWidth),
                 count(application.path("recordsInPerSecond")),
                 count(application.path("lag")),
                 tasks(application),
@@ -60,12 +66,20 @@ final class TopScreen {
         };
     }
 
-    private static String column(String name) {
+    private static int nameWidth(JsonNode rows, String field, int lineWidth) {
+        int longest = StreamSupport.stream(rows.spliterator(), false)
+                .mapToInt(row -> row.path(field).asText().length())
+                .max()
+                .orElse(0);
+        return Math.max(MIN_NAME_WIDTH, Math.min(longest, lineWidth - RESERVED_WIDTH));
+    }
+
+    private static String column(String name, int width) {
         String printable = Terminal.printable(name).replace('\n', ' ');
         int length = printable.codePointCount(0, printable.length());
-        return length <= NAME_WIDTH
-                ? printable + " ".repeat(NAME_WIDTH - length)
-                : printable.substring(0, printable.offsetByCodePoints(0, NAME_WIDTH - 1)) + "~";
+        return length <= width
+                ? printable + " ".repeat(width - length)
+                : printable.substring(0, printable.offsetByCodePoints(0, width - 1)) + "~";
     }
 
     private static String count(JsonNode number) {
@@ -100,12 +114,13 @@ final class TopScreen {
             lines.addAll(wrapped(application.path("noMetrics").asText(), width));
         }
         lines.add("");
-        lines.add("  %s %6s %5s  %s".formatted(column("INSTANCE"), "THREAD", "BUSY", "ACTIVE TASKS"));
+        int nameWidth = nameWidth(application.path("members"), "instance", width);
+        lines.add("  %s %6s %5s  %s".formatted(column("INSTANCE", nameWidth), "THREAD", "BUSY", "ACTIVE TASKS"));
         for (JsonNode member : application.path("members")) {
             JsonNode busy = member.path("busy");
             lines.add("  %s %6s %5s  %s"
                     .formatted(
-                            column(member.path("instance").asText()),
+                            column(member.path("instance").asText(), nameWidth),
                             member.path("thread").asText("-"),
                             busy.isNumber() ? Math.round(100 * busy.asDouble()) + " %" : "-",
                             texts(member.path("active"), " ")));

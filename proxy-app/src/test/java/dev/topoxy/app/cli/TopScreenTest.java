@@ -37,6 +37,19 @@ class TopScreenTest {
     }
 
     @Test
+    void long_names_are_complete_if_there_is_room() throws Exception {
+        JsonNode list = json("""
+                {'cluster':'main','total':1,'applications':[{'application':'com.example.payments.refunds'}]}
+                """);
+        assertThat(TopScreen.applications(list, 120))
+                .containsExactly(
+                        "main: 1 application",
+                        "",
+                        "  APPLICATION                     IN/S  BEHIND   TASKS  PROBLEM",
+                        "  com.example.payments.refunds       -       -       -");
+    }
+
+    @Test
     void details_wrap_long_texts() throws Exception {
         JsonNode shop = json("""
                 {'application':'shop','status':'warning','recordsInPerSecond':12.0,'lag':5,'tasks':{'running':1,'total':2},
