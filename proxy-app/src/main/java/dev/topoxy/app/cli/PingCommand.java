@@ -10,9 +10,11 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,7 @@ final class PingCommand extends Command {
     @Override
     Options options() {
         return new Options()
-                .addOption(CommandArguments.value("bootstrap-server", "HOST:PORT", "Default: 127.0.0.1:19092"))
+                .addOption(CommandArguments.value("bootstrap-server", "HOST:PORT", "The proxy or broker. Default: 127.0.0.1:19092"))
                 .addOption(CommandArguments.flag("tls", "Use TLS."))
                 .addOptions(TlsOptions.all());
     }
@@ -79,9 +81,14 @@ final class PingCommand extends Command {
             return server + " responded in " + millis + " ms: "
                     + response.apiKeys().size() + " APIs, " + (topologies ? "with" : "without")
                     + " topology descriptions\n";
-        } catch (EOFException e) {
+        } catch (UnknownHostException e) {
+            throw CommandException.failure("the host of " + server + " is unknown: check --bootstrap-server");
+        } catch (ConnectException e) {
             throw CommandException.failure(
-                    server + " closed the connection without a response: " + hint(options) + "see its log");
+                    "no connection to " + server + ": start the proxy, or set --bootstrap-server to its address");
+        } catch (EOFException e) {
+            throw CommandException.failure(server + " closed the connection without a response: check that it can"
+                    + " reach the brokers, " + hint(options) + "see its log");
         } catch (IOException | MalformedFrameException e) {
             boolean cut = e instanceof SSLException || e instanceof SocketException;
             throw CommandException.failure(server + " does not respond like a Kafka broker: "
@@ -111,6 +118,9 @@ final class PingCommand extends Command {
     private static Optional<SSLSocketFactory> tls(CommandLine options) throws CommandException {
         Optional<SSLContext> context = TlsOptions.context(options);
         if (!options.hasOption("tls")) {
+            if (context.isPresent()) {
+                throw CommandException.usage("--ca and --cert require --tls");
+            }
             return Optional.empty();
         }
         return Optional.of(context.map(SSLContext::getSocketFactory)

@@ -72,7 +72,8 @@ class PingCommandTest {
         assertThatThrownBy(this::ping)
                 .isInstanceOf(CommandException.class)
                 .hasMessageEndingWith(
-                        "closed the connection without a response: set --tls if it expects TLS, and see" + " its log");
+                        "closed the connection without a response: check that it can reach the brokers, set --tls if it"
+                                + " expects TLS, and see its log");
     }
 
     @Test
@@ -82,7 +83,7 @@ class PingCommandTest {
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         e -> assertThat(e.isUsageError()).isFalse())
-                .hasMessageContaining(nowhere);
+                .hasMessageStartingWith("no connection to " + nowhere + ": start the proxy");
     }
 
     @Test
@@ -105,6 +106,13 @@ class PingCommandTest {
         assertThatThrownBy(() -> ping("--tls", "--ca", key.pem().toString()))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("set --cert if it requires a client certificate");
+    }
+
+    @Test
+    void a_ca_without_tls_is_a_usage_error(@TempDir Path directory) {
+        SelfSigned key = SelfSigned.make(directory, "server", "CN=localhost", "ip:127.0.0.1");
+        respondWith(request -> apiVersions(ApiKeys.FETCH));
+        assertThatThrownBy(() -> ping("--ca", key.pem().toString())).hasMessage("--ca and --cert require --tls");
     }
 
     @Test
