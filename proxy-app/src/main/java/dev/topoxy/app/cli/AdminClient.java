@@ -98,12 +98,6 @@ final class AdminClient {
         if (response.statusCode() == 200) {
             return response.body();
         }
-        if (response.statusCode() == 401) {
-            throw CommandException.failure("the admin server at " + server
-                    + (token.isPresent()
-                            ? " rejected the token in " + TOKEN_VARIABLE
-                            : " requires a token: set " + TOKEN_VARIABLE + " to the value of its admin.token"));
-        }
         String detail = json(response.body()).path("detail").asText();
         throw CommandException.failure(
                 detail.isEmpty()
@@ -111,8 +105,24 @@ final class AdminClient {
                         : detail);
     }
 
-    /** Returns the response for a path. Its status may be an error. */
+    /** Returns the response for a path. Its status may be an error other than 401. */
     HttpResponse<String> send(String path) throws CommandException {
+        HttpResponse<String> response = exchange(path);
+        if (response.statusCode() == 401) {
+            throw CommandException.failure("the admin server at " + server
+                    + (token.isPresent()
+                            ? " rejected the token in " + TOKEN_VARIABLE
+                            : " requires a token: set " + TOKEN_VARIABLE + " to the value of its admin.token"));
+        }
+        // The API never returns HTML, but login pages of reverse proxies do.
+        if (response.statusCode() == 200
+                && response.headers().firstValue("Content-Type").orElse("").startsWith("text/html")) {
+            throw CommandException.failure(server + " returned a web page instead of Topoxy's API: check --admin");
+        }
+        return response;
+    }
+
+    private HttpResponse<String> exchange(String path) throws CommandException {
         try {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(URI.create(server + path)).timeout(TIMEOUT);

@@ -65,6 +65,22 @@ class HealthCommandTest {
     }
 
     @Test
+    void a_missing_token_is_not_reported_as_an_unhealthy_proxy() {
+        respond("/readyz", 401, "{}");
+        assertThatThrownBy(this::health).hasMessageContaining("requires a token: set TOPOXY_ADMIN_TOKEN");
+    }
+
+    @Test
+    void a_login_page_is_not_a_healthy_proxy() {
+        server.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("Content-Type", "text/html; charset=utf-8");
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        assertThatThrownBy(this::health).hasMessageContaining("returned a web page");
+    }
+
+    @Test
     void a_missing_or_wrong_token_is_reported_with_its_variable() {
         respond("/api/v1/clusters", 401, "{}");
         String admin = "http://127.0.0.1:" + server.getAddress().getPort();
