@@ -39,7 +39,7 @@ final class GroupsCommand extends Command {
     String notes() {
         return AdminClient.TOKEN_NOTE + """
                 Example: topoxy groups --format json
-                Exit codes: 0 success, 1 no such group or no connection, 2 invalid options.
+                Exit codes: 0 success, 1 no connection, 2 invalid options.
                 """;
     }
 
@@ -68,7 +68,7 @@ final class GroupsCommand extends Command {
                 : groups.stream()
                         .map(group -> LogText.quoted(group.path("group").asText()) + "  "
                                 + group.path("state").asText() + "  "
-                                + LogText.quoted(group.path("reason").asText()) + "\n")
+                                + LogText.escape(group.path("reason").asText()) + "\n")
                         .collect(Collectors.joining());
     }
 
@@ -77,7 +77,7 @@ final class GroupsCommand extends Command {
         ObjectNode all = MAPPER.createObjectNode().put("total", groups.size()).put("offset", 0);
         all.set("groups", MAPPER.createArrayNode().addAll(groups));
         try {
-            return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(all);
+            return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(all) + "\n";
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("the tree cannot be written", e);
         }

@@ -62,9 +62,14 @@ class GroupsCommandTest {
     }
 
     @Test
+    void reasons_are_escaped_but_not_quoted() throws Exception {
+        assertThat(groups("text").lines()).startsWith("'g0'  available  \\u009b2J\\u202e\\u001b[2J");
+    }
+
+    @Test
     void all_pages_of_groups_are_printed_as_json() throws Exception {
         String json = groups("json");
-        assertThat(json).matches("\\p{Print}*");
+        assertThat(json).matches("\\p{Print}*\n");
         JsonNode response = new ObjectMapper().readTree(json);
         assertThat(response.get("total").intValue()).isEqualTo(GROUPS);
         assertThat(response.get("groups")).hasSize(GROUPS);
