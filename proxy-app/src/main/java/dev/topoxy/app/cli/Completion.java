@@ -16,6 +16,9 @@ public enum Completion {
                     # source <(topoxy completion bash)
                     _topoxy() {
                         local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]} words
+                        # Bash splits --option=value into three words.
+                        [ "$word" != = ] || word=
+                        [ "$before" != = ] || before=${COMP_WORDS[COMP_CWORD-2]}
                         case "${COMP_WORDS[1]} $before" in
                             *" --config" | *" --ca" | *" --cert" | *" --topology" | *" --against") COMPREPLY=($(compgen -f -- "$word")); return ;;
                             *" --topology-plugin") COMPREPLY=($(compgen -W "%s" -- "$word")); return ;;
@@ -58,7 +61,7 @@ public enum Completion {
         public String script() {
             return """
                     #compdef topoxy
-                    # source <(topoxy completion zsh), behind compinit; or save it as _topoxy in a directory of $fpath.
+                    # source <(topoxy completion zsh), after compinit; or save it as _topoxy in a directory of $fpath.
                     _topoxy() {
                         local -a words_of_topoxy
                         if (( CURRENT == 2 )) && [[ ${words[2]} != -* ]]; then

@@ -37,6 +37,12 @@ class CompletionTest {
     }
 
     @Test
+    void bash_completes_values_after_an_equals_sign() throws Exception {
+        assertThat(inBash("topoxy", "groups", "--format", "=")).containsExactly("text", "json");
+        assertThat(inBash("topoxy", "groups", "--format", "=", "j")).containsExactly("json");
+    }
+
+    @Test
     void zsh_completes_words_options_and_values() throws Exception {
         Files.createFile(directory.resolve("topoxy.yaml"));
         assertThat(inZsh(
