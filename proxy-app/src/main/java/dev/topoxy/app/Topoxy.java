@@ -178,6 +178,10 @@ public final class Topoxy {
             return loader.fromText(CONFIG_VARIABLE, text);
         }
         if (!settings.containsKey(CommandLineSetting.BOOTSTRAP_SERVERS)) {
+            if (!text.isBlank()) {
+                throw CommandException.usage(
+                        CONFIG_VARIABLE + " cannot be combined with options: move their settings to the variable");
+            }
             throw CommandException.usage(
                     "no cluster is configured: set --bootstrap-servers to a broker address, or --config to a file");
         }

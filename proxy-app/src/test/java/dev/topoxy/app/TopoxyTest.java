@@ -224,6 +224,13 @@ class TopoxyTest {
     }
 
     @Test
+    void a_configuration_in_the_environment_cannot_be_combined_with_options() {
+        environment = Map.of("TOPOXY_CONFIG", "clusters:\n  - bootstrap.servers: b:1\n");
+        assertThat(run("--admin-listen", "none")).isEqualTo(2);
+        assertThat(err.toString()).startsWith("topoxy: TOPOXY_CONFIG cannot be combined with options");
+    }
+
+    @Test
     void errors_in_the_environment_are_reported_with_their_position() {
         environment = Map.of("TOPOXY_CONFIG", "clusters:\n  - bootstrap.server: b:1\n");
         assertThat(run("check")).isEqualTo(2);
