@@ -1,6 +1,6 @@
 apiVersion: v2
 name: topoxy
-description: A Kafka proxy that gives any cluster KIP-1331 topology descriptions, as a gateway or as a sidecar
+description: A Kafka proxy that shows what your Kafka Streams applications are doing
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -74,8 +74,9 @@ public final class RunOptions {
         return """
                 Usage: topoxy [run] --bootstrap-servers HOST:PORT[,...] [OPTIONS]
                        topoxy [run|check] --config FILE
-                       topoxy top|groups|describe|diff|check-topology|health|ping|completion [--help]
-                Adds topology descriptions of Kafka Streams applications (KIP-1331) to any Kafka cluster.
+                       topoxy top|groups|describe|diff|check-topology|health|ping [--help]
+                       topoxy completion bash|zsh
+                A Kafka proxy that shows what your Kafka Streams applications are doing.
 
                 """ + CommandArguments.help(ALL) + """
 
