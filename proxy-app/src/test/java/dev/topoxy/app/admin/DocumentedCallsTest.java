@@ -118,6 +118,8 @@ class DocumentedCallsTest {
             try (AdminServer server = AdminServer.start(config, AdminPorts.plain(listen), AdminPorts.share(), routes)) {
                 assertThat(server).isNotNull();
                 List<String> calls = new ArrayList<>(calls("operations.md"));
+                calls.addAll(calls("api.md"));
+                calls.addAll(calls("recipes.md"));
                 calls.addAll(calls("metrics.md"));
                 calls.addAll(calls("applications.md"));
                 assertThat(calls).hasSizeGreaterThan(5);
