@@ -1,0 +1,54 @@
+package dev.topoxy.app.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Checks the generated parts of the references. To update them, run {@code docs/generate}. */
+class CommandAndApiReferenceTest {
+    private static final String MARKER = "<!-- Generated from the code. -->\n";
+
+    @Test
+    void the_command_line_reference_contains_the_help_of_all_commands() throws Exception {
+        StringBuilder sections = new StringBuilder(section("run and check", RunOptions.help()));
+        for (Command command : Command.all()) {
+            sections.append(section(command.name(), command.run(List.of("--help"), Map.of())));
+        }
+        assertGenerated("cli.md", sections.toString());
+    }
+
+    @Test
+    void the_api_reference_lists_all_endpoints() throws IOException {
+        JsonNode api = AdminClient.json(Files.readString(Path.of("src/main/resources/dev/topoxy/page/openapi.json")));
+        StringBuilder table = new StringBuilder("\n| request | purpose |\n|---|---|\n");
+        for (Map.Entry<String, JsonNode> path : api.path("paths").properties()) {
+            for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
+                String method = operation.getKey().toUpperCase(Locale.ROOT);
+                String summary = operation.getValue().path("summary").asText();
+                table.append("| `" + method + " " + path.getKey() + "` | " + summary + " |\n");
+            }
+        }
+        assertGenerated("api.md", table.toString());
+    }
+
+    private static String section(String title, String help) {
+        return "\n## " + title + "\n\n```\n" + help + "```\n";
+    }
+
+    private static void assertGenerated(String name, String generated) throws IOException {
+        Path document = Path.of("..", "docs", name);
+        String text = Files.readString(document);
+        String expected = text.substring(0, text.indexOf(MARKER)) + MARKER + generated;
+        if (Boolean.getBoolean("topoxy.write.docs")) {
+            Files.writeString(document, expected);
+        }
+        assertThat(Files.readString(document)).isEqualTo(expected);
+    }
+}
