@@ -171,11 +171,11 @@ final class Types {
         if (url.getRawUserInfo() != null) {
             throw new IllegalArgumentException("contains a user name or password: set token instead");
         }
-        if (url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
-            throw new IllegalArgumentException("has '_' in its host name, which Java does not allow: use another name");
-        }
         // The message does not repeat the value, because it may contain a password.
         boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
+        if (http && url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
+            throw new IllegalArgumentException("has '_' in its host name, which Java does not allow: use another name");
+        }
         if (!http || url.getHost() == null || url.getPort() == 0 || url.getPort() > 65535) {
             throw new IllegalArgumentException(
                     "is not an http or https URL: write one like https://catalog.example/api/v1/lineage");
