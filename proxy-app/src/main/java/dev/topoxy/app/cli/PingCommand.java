@@ -5,6 +5,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
@@ -73,10 +74,14 @@ final class PingCommand extends Command {
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
         HostPort server = server(options);
         Optional<SSLSocketFactory> tls = tls(options);
+        // Encoding and decoding are not timed, because loading their classes takes much longer than the request.
+        byte[] request = request();
         long start = System.nanoTime();
         try (Socket socket = connect(server, tls)) {
-            ApiVersionsResponseData response = apiVersions(socket);
+            socket.getOutputStream().write(request);
+            byte[] received = response(new DataInputStream(socket.getInputStream()));
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            ApiVersionsResponseData response = decode(received);
             boolean topologies = response.apiKeys().find(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id) != null;
             return server + " responded in " + millis + " ms: "
                     + response.apiKeys().size() + " APIs, " + (topologies ? "with" : "without")
@@ -142,7 +147,7 @@ final class PingCommand extends Command {
         return secured;
     }
 
-    private static ApiVersionsResponseData apiVersions(Socket socket) throws IOException {
+    private static byte[] request() {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(ApiKeys.API_VERSIONS.id)
                 .setRequestApiVersion(VERSION)
@@ -152,11 +157,14 @@ final class PingCommand extends Command {
                 .setClientSoftwareVersion("1");
         ByteBuf frame = Messages.requestFrame(UnpooledByteBufAllocator.DEFAULT, header, request);
         try {
-            frame.readBytes(socket.getOutputStream(), frame.readableBytes());
+            return ByteBufUtil.getBytes(frame);
         } finally {
             frame.release();
         }
-        ByteBuf response = Unpooled.wrappedBuffer(response(new DataInputStream(socket.getInputStream())));
+    }
+
+    private static ApiVersionsResponseData decode(byte[] received) throws IOException {
+        ByteBuf response = Unpooled.wrappedBuffer(received);
         ApiVersionsResponseData versions =
                 (ApiVersionsResponseData) Messages.readResponse(ApiKeys.API_VERSIONS, VERSION, response);
         if (versions.errorCode() != Errors.NONE.code()) {
