@@ -34,6 +34,8 @@ public final class Shop {
                 StreamsConfig.STATE_DIR_CONFIG, System.getProperty("java.io.tmpdir") + "/shop-" + version,
                 StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class,
                 StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class));
+        // A consumer learns its lag with each fetch. A full megabyte of orders would keep version 1 busy for a minute.
+        settings.put("max.partition.fetch.bytes", "16384");
         KafkaStreams streams = new KafkaStreams(topology(version), settings);
         streams.setStateListener((now, before) -> System.out.println("shop, version " + version + ": " + now));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofSeconds(20))));

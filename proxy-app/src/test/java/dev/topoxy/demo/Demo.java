@@ -118,6 +118,7 @@ final class Demo {
             NativeTopology.awaitAvailable(bootstrap, SHOP);
             say("Both are running. Their first numbers arrive within 15 seconds.");
             say("The shop is too slow for one partition of \"orders\". Select \"shop\" on the page to see which one.");
+            say("When the lag has grown for three minutes, Topoxy reports it as a problem.");
             say("");
             if (exit) {
                 say(new KafkaTools(KafkaArtifacts.V4_4)
@@ -145,7 +146,7 @@ final class Demo {
             say("Stopping version 1 ...");
             old.stop();
             NativeTopology.awaitNode(bootstrap, SHOP, "by-country-repartition-filter");
-            say("Version 2 continues where version 1 stopped. The page shows how it catches up.");
+            say("Version 2 continues where version 1 stopped. In a moment, the page shows it catching up.");
             if (!exit) {
                 say("");
                 say("Everything keeps running. Press Ctrl-C to stop it. Nothing is left behind.");
