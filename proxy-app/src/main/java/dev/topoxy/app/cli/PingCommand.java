@@ -52,7 +52,8 @@ final class PingCommand extends Command {
     @Override
     Options options() {
         return new Options()
-                .addOption(CommandArguments.value("bootstrap-server", "HOST:PORT", "The proxy or broker. Default: 127.0.0.1:19092"))
+                .addOption(CommandArguments.value(
+                        "bootstrap-server", "HOST:PORT", "The proxy or broker. Default: 127.0.0.1:19092"))
                 .addOption(CommandArguments.flag("tls", "Use TLS."))
                 .addOptions(TlsOptions.all());
     }

@@ -54,7 +54,10 @@ final class UpstreamSection {
             "none",
             "Token endpoint of the identity provider, for OAUTHBEARER.");
     private static final Key<String> CLIENT_ID = Key.optional(
-            "sasl.oauthbearer.client.credentials.client.id", Types.NON_EMPTY_TEXT, "none", "Client id for OAUTHBEARER.");
+            "sasl.oauthbearer.client.credentials.client.id",
+            Types.NON_EMPTY_TEXT,
+            "none",
+            "Client id for OAUTHBEARER.");
     private static final Key<String> CLIENT_SECRET = Key.optional(
             "sasl.oauthbearer.client.credentials.client.secret",
             Types.SECRET,
