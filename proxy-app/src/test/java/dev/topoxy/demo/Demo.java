@@ -118,7 +118,7 @@ final class Demo {
             NativeTopology.awaitAvailable(bootstrap, SHOP);
             say("Both are running. Their first numbers arrive within 15 seconds.");
             say("The shop is too slow for one partition of \"orders\". Select \"shop\" on the page to see which one.");
-            say("When the lag has grown for three minutes, Topoxy reports it as a problem.");
+            say("Topoxy ignores short peaks, so it takes about five minutes to report this as a problem.");
             say("");
             if (exit) {
                 say(new KafkaTools(KafkaArtifacts.V4_4)
