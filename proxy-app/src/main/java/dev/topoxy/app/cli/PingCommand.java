@@ -5,14 +5,17 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +52,8 @@ final class PingCommand extends Command {
     @Override
     Options options() {
         return new Options()
-                .addOption(CommandArguments.value("bootstrap-server", "HOST:PORT", "Default: 127.0.0.1:19092"))
+                .addOption(CommandArguments.value(
+                        "bootstrap-server", "HOST:PORT", "The proxy or broker. Default: 127.0.0.1:19092"))
                 .addOption(CommandArguments.flag("tls", "Use TLS."))
                 .addOptions(TlsOptions.all());
     }
@@ -71,17 +75,26 @@ final class PingCommand extends Command {
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
         HostPort server = server(options);
         Optional<SSLSocketFactory> tls = tls(options);
+        // Encoding and decoding are not timed, because loading their classes takes much longer than the request.
+        byte[] request = request();
         long start = System.nanoTime();
         try (Socket socket = connect(server, tls)) {
-            ApiVersionsResponseData response = apiVersions(socket);
+            socket.getOutputStream().write(request);
+            byte[] received = response(new DataInputStream(socket.getInputStream()));
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            ApiVersionsResponseData response = decode(received);
             boolean topologies = response.apiKeys().find(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id) != null;
             return server + " responded in " + millis + " ms: "
                     + response.apiKeys().size() + " APIs, " + (topologies ? "with" : "without")
                     + " topology descriptions\n";
-        } catch (EOFException e) {
+        } catch (UnknownHostException e) {
+            throw CommandException.failure("the host of " + server + " is unknown: check --bootstrap-server");
+        } catch (ConnectException e) {
             throw CommandException.failure(
-                    server + " closed the connection without a response: " + hint(options) + "see its log");
+                    "no connection to " + server + ": start the proxy, or set --bootstrap-server to its address");
+        } catch (EOFException e) {
+            throw CommandException.failure(server + " closed the connection without a response: check that it can"
+                    + " reach the brokers, " + hint(options) + "see its log");
         } catch (IOException | MalformedFrameException e) {
             boolean cut = e instanceof SSLException || e instanceof SocketException;
             throw CommandException.failure(server + " does not respond like a Kafka broker: "
@@ -111,6 +124,9 @@ final class PingCommand extends Command {
     private static Optional<SSLSocketFactory> tls(CommandLine options) throws CommandException {
         Optional<SSLContext> context = TlsOptions.context(options);
         if (!options.hasOption("tls")) {
+            if (context.isPresent()) {
+                throw CommandException.usage("--ca and --cert require --tls");
+            }
             return Optional.empty();
         }
         return Optional.of(context.map(SSLContext::getSocketFactory)
@@ -132,7 +148,7 @@ final class PingCommand extends Command {
         return secured;
     }
 
-    private static ApiVersionsResponseData apiVersions(Socket socket) throws IOException {
+    private static byte[] request() {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(ApiKeys.API_VERSIONS.id)
                 .setRequestApiVersion(VERSION)
@@ -142,11 +158,14 @@ final class PingCommand extends Command {
                 .setClientSoftwareVersion("1");
         ByteBuf frame = Messages.requestFrame(UnpooledByteBufAllocator.DEFAULT, header, request);
         try {
-            frame.readBytes(socket.getOutputStream(), frame.readableBytes());
+            return ByteBufUtil.getBytes(frame);
         } finally {
             frame.release();
         }
-        ByteBuf response = Unpooled.wrappedBuffer(response(new DataInputStream(socket.getInputStream())));
+    }
+
+    private static ApiVersionsResponseData decode(byte[] received) throws IOException {
+        ByteBuf response = Unpooled.wrappedBuffer(received);
         ApiVersionsResponseData versions =
                 (ApiVersionsResponseData) Messages.readResponse(ApiKeys.API_VERSIONS, VERSION, response);
         if (versions.errorCode() != Errors.NONE.code()) {

@@ -24,6 +24,8 @@ final class Types {
 
     static final Single<String> TEXT = new Single<>("text", text -> text);
 
+    static final Single<String> NON_EMPTY_TEXT = matching("text", Pattern.compile("(?s).+"), "is empty: write a value");
+
     static final Single<String> SECRET = new Single<>("text", text -> {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("is empty: write the password, or remove the key");
@@ -139,6 +141,10 @@ final class Types {
     }
 
     static HostPort hostPort(String text) {
+        if (text.contains("://")) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' starts with a protocol: write only host:port, like broker1:9092");
+        }
         HostPort parsed;
         try {
             parsed = HostPort.parse(text);
@@ -167,6 +173,9 @@ final class Types {
         }
         // The message does not repeat the value, because it may contain a password.
         boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
+        if (http && url.getHost() == null && String.valueOf(url.getAuthority()).contains("_")) {
+            throw new IllegalArgumentException("has '_' in its host name, which Java does not allow: use another name");
+        }
         if (!http || url.getHost() == null || url.getPort() == 0 || url.getPort() > 65535) {
             throw new IllegalArgumentException(
                     "is not an http or https URL: write one like https://catalog.example/api/v1/lineage");

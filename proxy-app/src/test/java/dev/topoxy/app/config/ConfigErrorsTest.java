@@ -450,12 +450,12 @@ class ConfigErrorsTest {
                     "bootstrap server that is the proxy under another name",
                     "clusters:\n  - listen: 0.0.0.0:9092\n    advertised: a:9092\n    bootstrap.servers: localhost:9092\n",
                     "4:24: clusters[0].bootstrap.servers: 'localhost:9092' is the address of the proxy: set the addresses"
-                            + " of the brokers"),
+                            + " of the brokers, or change listen"),
             new Case(
                     "bootstrap server that is the proxy",
                     "clusters:\n  - listen: a:19092\n    bootstrap.servers: [b:9092, A:19092]\n",
                     "3:24: clusters[0].bootstrap.servers: 'A:19092' is the address of the proxy: set the addresses"
-                            + " of the brokers"),
+                            + " of the brokers, or change listen"),
             new Case(
                     "many errors in the order of the file",
                     "nonsense: 1\nclusters:\n  - listen: x\n    bootstrap.servers: y\nevent.loop.threads: many\n",
@@ -473,6 +473,57 @@ class ConfigErrorsTest {
                         example.name(),
                         () -> assertThat(errors(example.yaml())).containsExactlyElementsOf(example.errors())))
                 .toList();
+    }
+
+    @Test
+    void a_setting_that_is_written_as_a_path_is_shown_as_nested_yaml() throws IOException {
+        assertThat(errors("admin.listen: none\ntelemetry.enabled: false\nclusters:\n  - upstream.tls: {}\n" + SERVERS))
+                .containsExactly(
+                        "1:1: admin.listen: must be nested: write admin: {listen: ...}",
+                        "2:1: telemetry.enabled: is in the wrong section: move it to clusters[]",
+                        "4:5: clusters[0].upstream.tls: must be nested: write upstream: {tls: ...}");
+    }
+
+    @Test
+    void a_misplaced_setting_is_reported_with_the_nearest_sections_that_accept_it() throws IOException {
+        assertThat(errors("clusters:\n  - ssl.truststore.location: ca.pem\n" + SERVERS))
+                .containsExactly("2:5: clusters[0].ssl.truststore.location: is in the wrong section: move it to"
+                        + " clusters[].tls or clusters[].upstream.tls");
+    }
+
+    @Test
+    void a_default_cannot_contain_another_variable() throws IOException {
+        assertThat(errors("admin:\n  token: ${TOKEN:-${ANOTHER_ADMIN_TOKEN}}\nclusters:\n  -\n" + SERVERS))
+                .containsExactly("2:10: admin.token: the default of TOKEN contains a variable: write a fixed value");
+    }
+
+    @Test
+    void an_empty_user_name_and_unused_login_options_are_errors() throws IOException {
+        assertThat(errors("""
+                        clusters:
+                          - bootstrap.servers: b:9092
+                            upstream:
+                              sasl:
+                                sasl.mechanism: PLAIN
+                                sasl.username: ${KAFKA_USER:-}
+                                sasl.password: secret
+                                sasl.jaas.config: Module required;
+                        """))
+                .containsExactly(
+                        "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: write a value",
+                        "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
+                                + " set that, or remove this setting");
+    }
+
+    @Test
+    void addresses_that_other_programs_accept_are_rejected_with_the_reason() throws IOException {
+        assertThat(errors("clusters:\n  - bootstrap.servers: SASL_SSL://b:9092\n"
+                        + "    telemetry: {otlp: {url: 'http://otel_collector:4318'}}\n"))
+                .containsExactly(
+                        "2:24: clusters[0].bootstrap.servers: 'SASL_SSL://b:9092' starts with a protocol: write only"
+                                + " host:port, like broker1:9092",
+                        "3:29: clusters[0].telemetry.otlp.url: has '_' in its host name, which Java does not allow: use"
+                                + " another name");
     }
 
     @Test
