@@ -3,6 +3,7 @@ package dev.topoxy.app.groups;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Diagram.Frame;
 import dev.topoxy.app.drawing.Diagram.Mark;
+import dev.topoxy.filters.description.DescriptionTopics;
 import dev.topoxy.filters.diff.NameChanges;
 import dev.topoxy.filters.diff.NodeChanges;
 import dev.topoxy.filters.diff.NodeChanges.Edge;
@@ -14,7 +15,6 @@ import dev.topoxy.filters.diff.TopologyDiff;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -215,28 +215,10 @@ public final class DiffDiagram {
 
     /** Marks the topics that only one of the versions uses, whether it reads or writes them. */
     private void markTopics(StreamsGroupTopologyDescription older, StreamsGroupTopologyDescription newer) {
-        Set<String> added = topics(newer);
-        added.removeAll(topics(older));
-        added.forEach(name -> topicMarks.put(name, Mark.ADDED));
-        Set<String> removed = topics(older);
-        removed.removeAll(topics(newer));
-        removed.forEach(name -> topicMarks.put(name, Mark.REMOVED));
-    }
-
-    /** Returns the topics that a topology reads or writes. */
-    private static Set<String> topics(StreamsGroupTopologyDescription description) {
-        Set<String> topics = new HashSet<>();
-        for (Subtopology subtopology : description.subtopologies()) {
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Source source) {
-                    topics.addAll(source.topics());
-                } else if (node instanceof Sink sink) {
-                    sink.topic().ifPresent(topics::add);
-                }
-            }
+        DescriptionTopics.of(older).forEach(name -> topicMarks.put(name, Mark.REMOVED));
+        for (String name : DescriptionTopics.of(newer)) {
+            topicMarks.put(name, topicMarks.containsKey(name) ? Mark.NONE : Mark.ADDED);
         }
-        description.globalStores().forEach(store -> topics.addAll(store.source().topics()));
-        return topics;
     }
 
     private TopologyDiagram.Marks marks() {

@@ -2,17 +2,12 @@ package dev.topoxy.filters.description;
 
 import dev.topoxy.core.memory.HeapSize;
 import java.util.Set;
-import java.util.TreeSet;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
  * A description that is already encoded for a describe response. This needs a tenth of the heap that the decoded
@@ -39,22 +34,7 @@ public final class SerializedDescription extends TopologyDescription {
         TopologyDescription message = DescriptionCodec.encode(stored);
         return new SerializedDescription(
                 MessageUtil.toByteBufferAccessor(message, version).buffer().array(),
-                keepTopics ? topicsOf(stored) : Set.of());
-    }
-
-    private static Set<String> topicsOf(StreamsGroupTopologyDescription description) {
-        Set<String> topics = new TreeSet<>();
-        for (Subtopology subtopology : description.subtopologies()) {
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Source source) {
-                    topics.addAll(source.topics());
-                } else if (node instanceof Sink sink) {
-                    sink.topic().ifPresent(topics::add);
-                }
-            }
-        }
-        description.globalStores().forEach(store -> topics.addAll(store.source().topics()));
-        return topics;
+                keepTopics ? DescriptionTopics.of(stored) : Set.of());
     }
 
     /** Returns the topics that the application reads or writes. */
