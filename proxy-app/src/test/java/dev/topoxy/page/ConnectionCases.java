@@ -1,0 +1,91 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.Browser;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The login, and what the page shows if it gets no data. */
+abstract class ConnectionCases extends PageCases {
+
+    private static final String TOKEN = "0123456789abcdef";
+
+    private final Path directory;
+
+    ConnectionCases(Browser browser, Shop shop, Path directory) {
+        super(browser, shop);
+        this.directory = directory;
+    }
+
+    @Test
+    void without_data_the_page_explains_why() throws Exception {
+        open("empty");
+        awaitText(".message", "No applications yet");
+        try (Browser other = Browser.start(directory).orElseThrow()) {
+            other.open(shop.page() + "#/prod-eu/applications/unknown");
+            other.await("document.querySelector('.message button')?.textContent === 'Try now'");
+        }
+    }
+
+    @Test
+    void a_connection_without_a_response_is_reported() {
+        open("");
+        // Shortens the time after which a silent connection counts as lost.
+        browser.evaluate("window.setTimeout ="
+                + " (set => (call, ms) => set(call, ms === 45000 ? 100 : ms))(window.setTimeout);"
+                + " window.fetch = (send => (path, options) => path.includes('/events')"
+                + " ? new Promise((done, fail) => options.signal.addEventListener('abort', () => fail(new Error())))"
+                + " : send(path, options))(window.fetch);0");
+        browser.evaluate("location.hash = '#/" + application("shop", "") + "'");
+        awaitText(".message", "The proxy does not respond.");
+        assertQuiet();
+    }
+
+    @Test
+    void the_page_works_while_cookies_are_blocked() {
+        open("");
+        browser.evaluate("for (const storage of ['localStorage', 'sessionStorage']) {"
+                + " Object.defineProperty(window, storage, {get() {throw new Error('Cookies are blocked.');}});} 0");
+        // Runs again what reads the storage when the page starts.
+        browser.evaluate("import(location.origin + '/lib/api.js?again').then(({setToken}) => setToken(''))");
+        browser.evaluate("new Promise(done => {const script = document.createElement('script');"
+                + " script.src = 'lib/theme.js?again'; script.onload = () => done(); document.head.append(script);})");
+        browser.evaluate("document.querySelector('[aria-label^=Switch]').click()");
+        assertThat(browser.evaluate("document.documentElement.dataset.theme").textValue())
+                .isEqualTo("dark");
+        assertQuiet();
+    }
+
+    @Test
+    void the_page_asks_for_the_token_and_survives_a_restart_of_the_proxy() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+        String admin = "127.0.0.1:" + FreePorts.consecutive(1);
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path config = Files.writeString(
+                directory.resolve("token.yaml"),
+                "clusters:\n  - bootstrap.servers: " + cluster.bootstrap() + "\n    listen: " + listen
+                        + "\nadmin:\n  listen: " + admin + "\n  token: " + TOKEN + "\n");
+        try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("token.log"));
+                Browser other = Browser.start(directory).orElseThrow()) {
+            other.open("http://" + admin + "/");
+            other.await("document.querySelector('#token')");
+            other.type("#token", "wrong");
+            other.press("Enter");
+            other.await("document.querySelector('[role=alert]')?.textContent.includes('not correct')");
+            other.type("#token", TOKEN);
+            other.press("Enter");
+            other.await("document.querySelector('.live-now')");
+            proxy.kill9();
+            other.await("document.querySelector('.stale-banner')?.textContent.includes('No update since')");
+            proxy.restart();
+            other.await("document.querySelector('.live-now') && !document.querySelector('.stale-banner')");
+        }
+    }
+}

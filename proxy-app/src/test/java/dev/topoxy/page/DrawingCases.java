@@ -1,0 +1,115 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.testkit.Browser;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The drawing of a topology. */
+abstract class DrawingCases extends PageCases {
+
+    DrawingCases(Browser browser, Shop shop) {
+        super(browser, shop);
+    }
+
+    @Test
+    void the_topology_is_drawn_with_live_numbers_and_explored_with_the_keyboard() {
+        open(application("shop", ""));
+        awaitCount(10, ".drawing .topic");
+        awaitCount(4, ".drawing .flow");
+        awaitCount(8, ".drawing .task");
+        browser.evaluate("document.querySelector('.canvas').focus()");
+        browser.press("ArrowDown");
+        browser.await("document.activeElement.dataset.id !== undefined");
+        browser.press("Enter");
+        browser.await("document.querySelector('.details h2')");
+        assertThat(browser.evaluate("location.hash").textValue()).contains("?node=");
+        browser.press("Escape");
+        browser.await("document.querySelector('.details') === null");
+        assertQuiet();
+    }
+
+    @Test
+    void a_drawing_leaves_shortcuts_to_the_browser() {
+        open(application("shop", ""));
+        awaitCount(10, ".drawing .topic");
+        String place = "document.querySelector('.canvas > g').getAttribute('transform')";
+        JsonNode before = browser.evaluate(place);
+        for (String shortcut : List.of("key: 'ArrowLeft', altKey: true", "key: '+', ctrlKey: true")) {
+            assertThat(browser.evaluate("document.querySelector('.canvas').dispatchEvent(new KeyboardEvent('keydown',"
+                                    + " {bubbles: true, cancelable: true, " + shortcut + "}))")
+                            .booleanValue())
+                    .as("whether the browser handles %s", shortcut)
+                    .isTrue();
+        }
+        assertThat(browser.evaluate(place)).isEqualTo(before);
+        assertQuiet();
+    }
+
+    @Test
+    void edges_keep_a_distance_from_the_titles_of_subtopologies() {
+        open(application("shop", ""));
+        awaitCount(4, ".frame-title .title");
+        browser.evaluate("window.style = selector => getComputedStyle(document.querySelector(selector));0");
+        for (boolean dark : new boolean[] {false, true}) {
+            browser.look(1440, 900, dark);
+            assertThat(browser.evaluate("parseFloat(style('.frame-title .title').strokeWidth) / 2")
+                            .doubleValue())
+                    .isGreaterThanOrEqualTo(4);
+            assertThat(browser.evaluate("style('.frame-title .title').stroke"))
+                    .isEqualTo(browser.evaluate("style('.drawing .frame').fill"));
+        }
+        assertQuiet();
+    }
+
+    @Test
+    void an_exported_drawing_is_readable_in_programs_that_paint_outlines_last() {
+        open(application("shop", ""));
+        awaitCount(4, ".frame-title .title");
+        browser.evaluate("HTMLAnchorElement.prototype.click = () => {};"
+                + " URL.createObjectURL = blob => {window.saved = blob; return 'blob:';};"
+                + " document.querySelector('.menu button').click();0");
+        awaitCount(2, ".menu-items button");
+        browser.evaluate("document.querySelector('.menu-items button').click()");
+        browser.await("window.saved !== undefined");
+        JsonNode strokes = browser.evaluate("window.saved.text().then(text =>"
+                + " [...new DOMParser().parseFromString(text, 'image/svg+xml').querySelectorAll('text')]"
+                + ".filter(each => each.textContent === 'Subtopology 0').map(each => each.getAttribute('stroke')))");
+        assertThat(strokes).as("the outline, and the text above it").hasSize(2);
+        assertThat(strokes.get(0).textValue()).startsWith("rgb");
+        assertThat(strokes.get(1).textValue()).isEqualTo("none");
+        assertQuiet();
+    }
+
+    @Test
+    void a_topology_that_is_too_large_to_draw_is_shown_as_text() {
+        open("");
+        browser.evaluate("window.fetch = (send => (path, options) => path.endsWith('/drawing')"
+                + " ? Promise.resolve(Response.json({detail: 'Too large.'}, {status: 503}))"
+                + " : send(path, options))(window.fetch);0");
+        browser.evaluate("location.hash = '#/" + application("shop", "") + "'");
+        awaitText(".message", "Too large.");
+        awaitText(".message pre", "topics: [payments]");
+        assertThat(text(".message")).doesNotContain("Trying again");
+        browser.evaluate("location.hash = '#/" + application("shop", "?node=t%3Apayments") + "'");
+        awaitText(".details .big", "records behind");
+        browser.evaluate("location.hash = '#/" + application("shop", "?node=t%3Aenriched-orders") + "'");
+        awaitText(".details .facts", "invoices");
+        assertQuiet();
+    }
+
+    @Test
+    void a_drawing_does_not_follow_the_mouse_after_the_button_was_released_elsewhere() {
+        open(application("shop", ""));
+        awaitCount(10, ".drawing .topic");
+        String place = "document.querySelector('.canvas > g').getAttribute('transform')";
+        JsonNode before = browser.evaluate(place);
+        browser.evaluate("for (const [type, x, buttons] of [['pointerdown', 300, 1], ['pointermove', 500, 0]]) {"
+                + " document.querySelector('.canvas').dispatchEvent("
+                + "new PointerEvent(type, {bubbles: true, clientX: x, clientY: 300, buttons}));}");
+        assertThat(browser.evaluate(place)).isEqualTo(before);
+        assertQuiet();
+    }
+}

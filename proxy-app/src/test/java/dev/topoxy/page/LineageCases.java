@@ -1,0 +1,60 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.testkit.Browser;
+import org.junit.jupiter.api.Test;
+
+/** The lineage of a cluster. */
+abstract class LineageCases extends PageCases {
+
+    LineageCases(Browser browser, Shop shop) {
+        super(browser, shop);
+    }
+
+    @Test
+    void the_lineage_connects_applications_by_their_topics() {
+        open(Shop.CLUSTER + "/lineage");
+        awaitCount(4, ".drawing .application");
+        browser.evaluate("document.querySelector('.drawing [data-id=\"a:shop\"]')"
+                + ".dispatchEvent(new MouseEvent('click', {bubbles: true}))");
+        awaitText(".details", "enriched-orders");
+        browser.click(".details a.button");
+        browser.await("location.hash.endsWith('/applications/shop')");
+        assertQuiet();
+    }
+
+    @Test
+    void the_lineage_claims_nothing_about_applications_that_are_not_in_the_list() {
+        open(application("shop", ""));
+        // In a large cluster, the list contains only the most urgent applications.
+        browser.evaluate("window.fetch = (send => (path, options) => path.includes('/events')"
+                + " ? Promise.resolve(new Response('data: {\"applications\": []}\\n\\n'))"
+                + " : send(path, options))(window.fetch);0");
+        browser.evaluate("location.hash = '#/" + Shop.CLUSTER + "/lineage'");
+        awaitCount(4, ".drawing .application");
+        assertThat(count(".drawing .application .mark")).isZero();
+        assertQuiet();
+    }
+
+    @Test
+    void a_drawing_keeps_its_place_when_an_update_fails() {
+        open("");
+        // Updates the drawing all the time. As many updates fail as the test says.
+        browser.evaluate("window.failures = 0; window.updates = 0;"
+                + " window.setTimeout = (set => (call, ms) => set(call, ms === 30000 ? 100 : ms))(window.setTimeout);"
+                + " window.fetch = (send => (path, options) => path.endsWith('/drawing')"
+                + " && (window.updates++, window.failures > 0) && window.failures--"
+                + " ? Promise.reject(new Error('offline')) : send(path, options))(window.fetch);0");
+        browser.evaluate("location.hash = '#/" + Shop.CLUSTER + "/lineage'");
+        awaitCount(4, ".drawing .application");
+        browser.click("[aria-label=\"Zoom in\"]");
+        String place = "document.querySelector('.canvas > g').getAttribute('transform')";
+        JsonNode before = browser.evaluate(place);
+        browser.evaluate("window.failures = 1; window.updates = 0");
+        browser.await("window.failures === 0 && window.updates > 2");
+        assertThat(browser.evaluate(place)).isEqualTo(before);
+        assertQuiet();
+    }
+}

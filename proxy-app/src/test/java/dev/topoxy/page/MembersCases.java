@@ -1,0 +1,60 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.Browser;
+import org.junit.jupiter.api.Test;
+
+/** The members of an application. */
+abstract class MembersCases extends PageCases {
+
+    MembersCases(Browser browser, Shop shop) {
+        super(browser, shop);
+    }
+
+    @Test
+    void members_are_shown_with_their_threads_and_tasks() {
+        open(application("shop", "/members"));
+        awaitCount(4, ".instances .thread");
+        awaitCount(8, ".instances .task:not(.standby)");
+        awaitText(".instances .instance", "shop-0");
+        awaitText(".timeline", "shop-1");
+        assertQuiet();
+    }
+
+    @Test
+    void a_link_to_a_thread_scrolls_to_it() {
+        open(application("shop", "?node=t%3Apayments"));
+        browser.await("document.querySelector('.partitions a')");
+        // All threads are below the visible part of such a low window.
+        browser.look(1440, 180, false);
+        browser.evaluate("document.querySelector('.partitions a').click()");
+        browser.await("document.querySelector('.instances .selected')");
+        browser.await(
+                "document.querySelector('.instances .selected').getBoundingClientRect().bottom < innerHeight + 1");
+        assertQuiet();
+    }
+
+    @Test
+    void instances_with_the_same_client_id_are_shown_separately() {
+        open("");
+        String properties = """
+                {cluster: 'prod-eu', params: {}, app: {
+                  application: 'shop', time: '2026-01-01T00:10:00Z', instances: {seen: 2},
+                  topics: [], nodes: [], stores: [], taskStates: [], problems: [], rebalances: [],
+                  deployment: {
+                    state: 'waiting', since: '2026-01-01T00:09:00Z', oldMembers: ['a', 'b'], newMembers: ['c']},
+                  members: [
+                    {member: 'a', process: '1', instance: 'shop', thread: 1, active: ['0_0']},
+                    {member: 'b', process: '2', instance: 'shop', thread: 1, active: ['0_1']},
+                    {member: 'c', process: '3', instance: 'shop', thread: 1, active: [],
+                      waitingSince: '2026-01-01T00:09:00Z'},
+                  ]}}
+                """;
+        assertThat(rendered("views/members.js", "Members", properties))
+                .contains("2 of 3 instances do all the work", "New version, waiting since");
+        assertThat(rendered("components/deployment.js", "Deployment", properties))
+                .contains("Old instances leave, 1 of 3");
+        assertQuiet();
+    }
+}

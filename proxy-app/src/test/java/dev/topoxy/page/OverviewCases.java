@@ -1,0 +1,70 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.Browser;
+import org.junit.jupiter.api.Test;
+
+/** The overview of all applications, and the search. */
+abstract class OverviewCases extends PageCases {
+
+    OverviewCases(Browser browser, Shop shop) {
+        super(browser, shop);
+    }
+
+    @Test
+    void the_overview_shows_all_applications_and_updates_their_numbers() {
+        open("");
+        awaitCount(4, ".application-table tbody tr");
+        browser.await("/\\d/.test(document.querySelector('tr:has([href$=\"/shop\"]) .lag + .number')?.textContent)");
+        String time = text(".live .time");
+        browser.await("document.querySelector('.live .time').textContent !== '" + time + "'");
+        // Its clients do not send metrics, which is not the same as zero.
+        awaitText("tr:has([href$=\"/ledger\"]) .not-reported", "Not reported.");
+        assertQuiet();
+    }
+
+    @Test
+    void a_search_with_the_keyboard_leads_to_a_topic() {
+        open("");
+        browser.press("/");
+        browser.await("document.activeElement.type === 'search'");
+        browser.type(".search input", "payments");
+        awaitText(".search-results", "payments");
+        browser.type(".search input", "region-c");
+        assertThat(text(".search-results")).doesNotContain("payments");
+        awaitText(".search-results", "region-counts");
+        browser.press("Enter");
+        browser.await("location.hash.includes('node=t%3Aregion-counts')");
+        awaitText(".details h2", "region-counts");
+        assertQuiet();
+    }
+
+    @Test
+    void a_duration_does_not_lose_a_minute_when_it_is_rounded() {
+        open("");
+        String formatted = "import(location.origin + '/lib/format.js').then(({duration}) => duration(179_600))";
+        assertThat(browser.evaluate(formatted).textValue()).isEqualTo("2\u00a0min 59\u00a0s");
+        assertQuiet();
+    }
+
+    @Test
+    void while_the_store_is_being_read_the_page_does_not_ask_to_connect_applications() {
+        open("");
+        assertThat(rendered(
+                        "views/overview.js",
+                        "Overview",
+                        "{cluster: 'prod-eu', route: {params: {}}, live: {data: {total: 0, complete: false}}}"))
+                .contains("still being read")
+                .doesNotContain("bootstrap.servers");
+        assertQuiet();
+    }
+
+    @Test
+    void links_lead_to_the_overview_until_a_cluster_is_known() {
+        open("");
+        String link = "import(location.origin + '/lib/router.js').then(({href}) => href({view: 'lineage'}))";
+        assertThat(browser.evaluate(link).textValue()).isEqualTo("#/");
+        assertQuiet();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.topoxy.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.testkit.Browser;
+import dev.topoxy.testkit.StreamsApp;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The versions of an application, and its deployments. */
+abstract class VersionsCases extends PageCases {
+
+    private final StreamsApp invoices;
+
+    VersionsCases(Browser browser, Shop shop, StreamsApp invoices) {
+        super(browser, shop);
+        this.invoices = invoices;
+    }
+
+    @Test
+    void two_versions_are_compared_in_words_and_in_a_drawing() throws IOException {
+        open(application("invoices", "/versions"));
+        awaitText(".versions", "One version so far");
+        shop.stop(invoices);
+        shop.start("invoices", "invoices-0", ShopTopologies.copyPaid("enriched-orders", "invoices"), Map.of());
+        awaitCount(2, ".history li");
+        awaitCount(1, ".comparison .consequences li");
+        awaitCount(1, ".comparison .drawing .added");
+        browser.screenshot(PICTURES.resolve("comparison.png"));
+        JsonNode scrolls = browser.evaluate("document.querySelector('.comparison .canvas').dispatchEvent("
+                + "new WheelEvent('wheel', {deltaY: 100, cancelable: true}))");
+        assertThat(scrolls.booleanValue())
+                .as("whether the wheel scrolls the page")
+                .isTrue();
+
+        browser.click(".history li:last-child button");
+        awaitText(".comparison-head h2", "What version 1 changes");
+        String address = browser.evaluate("location.hash.slice(2)").textValue();
+        assertThat(address).as("a time, because numbers change").contains("/versions?version=20");
+        open(address);
+        awaitText(".comparison-head h2", "What version 1 changes");
+        open(application("invoices", "/versions?version=2020-01-01T00%3A00%3A00Z"));
+        awaitText(".versions .message", "no longer stored");
+        assertQuiet();
+    }
+
+    @Test
+    void a_version_that_waits_is_shown_with_its_instances_and_consequences() throws IOException {
+        StreamsApp old = shop.start("alerts", "alerts-0", ShopTopologies.copy("enriched-orders", "scores"), Map.of());
+        old.awaitRunning();
+        StreamsApp next = shop.start("alerts", "alerts-1", ShopTopologies.copy("region-counts", "scores"), Map.of());
+        open(application("alerts", "/versions"));
+        awaitText(".deployment h2", "Version 2 is waiting for alerts-0");
+        awaitText(".deployment-instances .new", "alerts-1");
+        awaitText(".history .waiting", "2");
+        awaitCount(1, ".consequences li");
+        browser.click(".history li:last-child button");
+        browser.await("location.hash.includes('version=')");
+        browser.click(".deployment a");
+        browser.await("location.hash.endsWith('/versions')");
+        awaitCount(1, ".comparison .drawing .added");
+        awaitCount(1, ".comparison .drawing .removed");
+        browser.screenshot(PICTURES.resolve("deployment.png"));
+        open(application("alerts", "/members"));
+        awaitText(".instances .waiting", "Version 2, waiting");
+
+        shop.stop(old);
+        next.awaitRunning();
+        open(application("alerts", "/versions"));
+        awaitCount(2, ".history li");
+        awaitCount(1, ".comparison .drawing .added");
+        browser.await("document.querySelector('.deployment') === null");
+
+        // The topics of the first version, and therefore its id, but with another step.
+        shop.stop(next);
+        StreamsApp last =
+                shop.start("alerts", "alerts-2", ShopTopologies.copyPaid("enriched-orders", "scores"), Map.of());
+        awaitText(".history .running .version", "3");
+        awaitText(".comparison .drawing", "only-paid");
+        browser.click(".history li:nth-child(2) button");
+        awaitText(".comparison-head h2", "What version 2 changes");
+        awaitCount(1, ".comparison .drawing .removed");
+        assertThat(text(".comparison .drawing")).doesNotContain("only-paid");
+        shop.stop(last);
+        assertQuiet();
+    }
+
+    @Test
+    void a_deployment_that_expired_yesterday_has_a_date() {
+        open("");
+        assertThat(rendered(
+                        "components/deployment.js",
+                        "Deployment",
+                        "{app: {time: '2026-01-02T12:00:00Z', members: [],"
+                                + " deployment: {state: 'expired', since: '2026-01-01T12:00:00Z'}}}"))
+                .contains("Yesterday, ");
+        assertQuiet();
+    }
+}
