@@ -12,26 +12,22 @@ import dev.topoxy.app.drawing.Drawing.Step;
 import dev.topoxy.app.groups.Described;
 import dev.topoxy.app.groups.TopologyDiagram;
 import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.testkit.RandomTopology;
 import dev.topoxy.testkit.Topologies;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
-import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Produced;
-import org.apache.kafka.streams.kstream.StreamJoined;
 import org.junit.jupiter.api.Test;
 
 /** What people see in a drawing: positions of shapes, the course of edges, and names. */
@@ -59,40 +55,6 @@ class DrawingTest {
         orders.join(products, order -> order, (order, product) -> order + product)
                 .toStream()
                 .to("joined", WRITTEN);
-        return builder.build();
-    }
-
-    /** Returns a topology in which random streams are split, merged, joined, counted and written. */
-    private static Topology random(int seed, int operations) {
-        Random random = new Random(seed);
-        StreamsBuilder builder = new StreamsBuilder();
-        List<KStream<String, String>> streams = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            streams.add(builder.stream("input-" + i, TEXT));
-        }
-        for (int i = 0; i < operations; i++) {
-            KStream<String, String> stream = streams.get(random.nextInt(streams.size()));
-            KStream<String, String> other = streams.get(random.nextInt(streams.size()));
-            switch (random.nextInt(7)) {
-                case 0 -> streams.add(stream.merge(other));
-                case 1 ->
-                    streams.add(stream.selectKey((key, value) -> value)
-                            .groupByKey()
-                            .count()
-                            .toStream()
-                            .mapValues(count -> count.toString()));
-                case 2 -> stream.to("output-" + i, WRITTEN);
-                case 3 -> stream.to("input-" + random.nextInt(4), WRITTEN);
-                case 4 ->
-                    streams.add(stream.join(
-                            other,
-                            (one, two) -> one + two,
-                            JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(1)),
-                            StreamJoined.with(Serdes.String(), Serdes.String(), Serdes.String())));
-                default ->
-                    streams.add(stream.filter((key, value) -> value != null).mapValues(value -> value));
-            }
-        }
         return builder.build();
     }
 
@@ -173,13 +135,13 @@ class DrawingTest {
         assertIsReadable(draw(fulfilment()));
         assertIsReadable(draw(foreignKeyJoin()));
         for (int seed = 0; seed < 12; seed++) {
-            assertIsReadable(draw(random(seed, 5 + 3 * seed)));
+            assertIsReadable(draw(RandomTopology.of(seed, 5 + 3 * seed)));
         }
     }
 
     @Test
     void topics_are_above_their_readers_and_steps_above_their_successors() {
-        for (Topology topology : List.of(fulfilment(), foreignKeyJoin(), random(1, 30))) {
+        for (Topology topology : List.of(fulfilment(), foreignKeyJoin(), RandomTopology.of(1, 30))) {
             Drawing drawing = draw(topology);
             Map<String, Shape> shapes =
                     drawing.shapes().stream().collect(Collectors.toMap(Shape::id, Function.identity()));
