@@ -48,11 +48,12 @@ final class Drawings {
         if (cached.isPresent()) {
             return cached.get();
         }
+        Drawing drawing;
+        try (LayoutMemory layoutMemory = new LayoutMemory()) {
+            drawing = Drawing.of(diagram, applicationId, memory::acquire, layoutMemory::growTo);
+        }
         TextOutput json = new TextOutput(memory::acquire);
-        Json.write(
-                DrawingJson.drawing(Drawing.of(diagram, applicationId, memory::acquire))
-                        .withAll(note),
-                json);
+        Json.write(DrawingJson.drawing(drawing).withAll(note), json);
         byte[] written = json.toBytes();
         cache.put(key, written);
         return written;

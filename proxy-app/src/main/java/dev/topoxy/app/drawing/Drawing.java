@@ -102,9 +102,10 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param applicationId id of the drawn application, which internal topics have as a prefix; empty for diagrams of
      *     several applications
      * @param memory receives a number of bytes before they are allocated; may throw to stop the layout
+     * @param layoutMemory receives the total number of bytes that ELK needs for its next step; may throw to stop it
      */
-    public static Drawing of(Diagram diagram, String applicationId, LongConsumer memory) {
-        return new DrawingBuilder(diagram, applicationId).build(memory);
+    public static Drawing of(Diagram diagram, String applicationId, LongConsumer memory, LongConsumer layoutMemory) {
+        return new DrawingBuilder(diagram, applicationId).build(memory, layoutMemory);
     }
 
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */
@@ -123,7 +124,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
             diagram.line(processor, sink, Mark.NONE);
             diagram.line(sink, topic, Mark.NONE);
         }
-        of(diagram, "", unlimited);
+        of(diagram, "", unlimited, unlimited);
     }
 
     private static Diagram.Shape shape(Diagram.Kind kind, OptionalInt frame) {

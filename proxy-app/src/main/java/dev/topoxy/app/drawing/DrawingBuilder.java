@@ -94,7 +94,7 @@ final class DrawingBuilder {
         this.rows = new int[shapes.size()];
     }
 
-    Drawing build(LongConsumer memory) {
+    Drawing build(LongConsumer memory, LongConsumer layoutMemory) {
         memory.accept((long) SHAPE_BYTES * shapes.size() + (long) LINE_BYTES * lines.size());
         findFrames();
         for (List<Integer> chain : StepChains.of(shapes, lines)) {
@@ -115,7 +115,7 @@ final class DrawingBuilder {
                 linked.add(i);
             }
         }
-        return drawing(GraphLayout.of(new Graph(diagram.frames().size(), boxes, links(linked)), memory), linked);
+        return drawing(GraphLayout.of(new Graph(diagram.frames().size(), boxes, links(linked)), layoutMemory), linked);
     }
 
     private Element start(int line) {

@@ -8,8 +8,15 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import org.eclipse.elk.alg.layered.LayeredLayoutProvider;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
+import org.eclipse.elk.alg.layered.ElkLayered;
+import org.eclipse.elk.alg.layered.graph.LEdge;
+import org.eclipse.elk.alg.layered.graph.LGraph;
+import org.eclipse.elk.alg.layered.graph.LNode;
+import org.eclipse.elk.alg.layered.graph.LPort;
+import org.eclipse.elk.alg.layered.graph.Layer;
+import org.eclipse.elk.alg.layered.graph.transform.ElkGraphTransformer;
 import org.eclipse.elk.alg.layered.options.LayerConstraint;
 import org.eclipse.elk.alg.layered.options.LayeredOptions;
 import org.eclipse.elk.core.data.LayoutMetaDataService;
@@ -35,12 +42,15 @@ import org.eclipse.elk.graph.util.ElkGraphUtil;
  * Lays out a connected graph with Eclipse ELK, from top to bottom and with right-angled links. Only
  * {@link ElkLoader} loads this class.
  */
-public final class ElkLayout implements Function<Graph, Layout> {
+public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> {
 
     private static final int MAX_SECONDS = 20;
     private static final int FRAME_WIDTH = 230;
     private static final int FRAME_HEIGHT = 60;
     private static final ElkPadding FRAME_PADDING = new ElkPadding(38, 16, 16, 16);
+
+    /** Measured heap for each of ELK's nodes, with its ports and edges. */
+    private static final int BYTES_PER_NODE = 3_500;
 
     /** Space for a text like "11.8 k/s". */
     private static final int TEXT_WIDTH = 56;
@@ -62,24 +72,73 @@ public final class ElkLayout implements Function<Graph, Layout> {
 
     private record End(int box, PortSide side, int x, int y) {}
 
-    /** Stops a layout that takes too long. ELK asks for a monitor before each of its steps. */
-    private static final class TimeLimit extends NullElkProgressMonitor {
+    /** Stops a layout that needs too much time or memory. ELK asks for a monitor before each of its steps. */
+    private static final class Limits extends NullElkProgressMonitor {
         private final long start = System.nanoTime();
+        private final LGraph root;
+        private final LongConsumer memory;
+
+        Limits(LGraph root, LongConsumer memory) {
+            this.root = root;
+            this.memory = memory;
+        }
 
         @Override
         public IElkProgressMonitor subTask(float work) {
             if (System.nanoTime() - start > MAX_SECONDS * 1_000_000_000L) {
                 throw new TooLargeToDrawException();
             }
+            memory.accept(BYTES_PER_NODE * countNodes(root));
             return this;
+        }
+
+        /**
+         * Counts nodes, including the dummy node that ELK will add wherever an edge crosses a layer. The number of
+         * dummy nodes can grow with the square of the graph's size.
+         */
+        private static long countNodes(LGraph graph) {
+            long count = 0;
+            for (LNode node : graph.getLayerlessNodes()) {
+                count += countNodes(node);
+            }
+            for (Layer layer : graph) {
+                int next = layer.getIndex() + 1;
+                for (LNode node : layer) {
+                    count += countNodes(node);
+                    for (LPort port : node.getPorts()) {
+                        count += layersCrossed(port.getOutgoingEdges(), next);
+                    }
+                }
+            }
+            return count;
+        }
+
+        private static long countNodes(LNode node) {
+            return node.getNestedGraph() == null ? 1 : 1 + countNodes(node.getNestedGraph());
+        }
+
+        private static int layersCrossed(List<LEdge> edges, int firstLayer) {
+            int count = 0;
+            for (LEdge edge : edges) {
+                // Some steps detach edges and nodes temporarily.
+                LNode target = edge.getTarget() == null ? null : edge.getTarget().getNode();
+                Layer layer = target == null ? null : target.getLayer();
+                count += layer == null ? 0 : Math.max(0, layer.getIndex() - firstLayer);
+            }
+            return count;
         }
     }
 
     /** Creates a layout for one graph. */
     public ElkLayout() {}
 
+    /**
+     * Lays out the graph.
+     *
+     * @param memory receives the total number of bytes that the next step needs; may throw to stop the layout
+     */
     @Override
-    public Layout apply(Graph graph) {
+    public Layout apply(Graph graph, LongConsumer memory) {
         ElkNode root = ElkGraphUtil.createGraph();
         configure(root);
         for (int i = 0; i < graph.frames(); i++) {
@@ -97,11 +156,14 @@ public final class ElkLayout implements Function<Graph, Layout> {
         for (Link link : graph.links()) {
             links.add(link(link, graph.boxes().get(link.from()), graph.boxes().get(link.to())));
         }
+        ElkGraphTransformer transformer = new ElkGraphTransformer();
+        LGraph layered = transformer.importGraph(root);
         try {
-            new LayeredLayoutProvider().layout(root, new TimeLimit());
+            new ElkLayered().doCompoundLayout(layered, new Limits(layered, memory));
         } catch (StackOverflowError e) {
             throw new TooLargeToDrawException();
         }
+        transformer.applyLayout(layered);
         return result(root, graph);
     }
 

@@ -9,7 +9,8 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +48,9 @@ final class ElkLoader extends ClassLoader {
 
     /** Returns a function that lays out one connected graph. */
     @SuppressWarnings("unchecked")
-    static Function<Graph, Layout> newLayout() {
+    static BiFunction<Graph, LongConsumer, Layout> newLayout() {
         try {
-            return (Function<Graph, Layout>) Loaded.LAYOUT.newInstance();
+            return (BiFunction<Graph, LongConsumer, Layout>) Loaded.LAYOUT.newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

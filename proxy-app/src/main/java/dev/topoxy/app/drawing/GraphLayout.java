@@ -26,7 +26,7 @@ final class GraphLayout {
     /** The desired ratio of width to height. */
     private static final double RATIO = 1.5;
 
-    /** Heap that the algorithm needs, measured with up to 440 nodes. */
+    /** Measured heap that the algorithm needs if links are short. {@link ElkLayout} accounts for long ones. */
     private static final int BYTES = 400_000;
 
     private static final int BYTES_PER_NODE = 6_500;
@@ -50,7 +50,7 @@ final class GraphLayout {
     /**
      * Lays out a graph.
      *
-     * @param memory receives the number of bytes that the layout needs; may throw to prevent it
+     * @param memory receives the total number of bytes that the next step needs; may throw to stop the layout
      */
     static Layout of(Graph graph, LongConsumer memory) {
         GraphLayout whole = new GraphLayout(graph);
@@ -58,7 +58,7 @@ final class GraphLayout {
         memory.accept(parts.stream().mapToLong(part -> heapBytes(part)).max().orElse(0));
         List<PlacedPart> placed = new ArrayList<>();
         for (Part part : parts) {
-            placed.add(new PlacedPart(part, layOut(whole.graph(part))));
+            placed.add(new PlacedPart(part, layOut(whole.graph(part), memory)));
         }
         return whole.arrange(placed);
     }
@@ -70,8 +70,8 @@ final class GraphLayout {
     }
 
     /** Lays out a part twice. The first layout shows where the links to each box come from. */
-    private static Layout layOut(Graph part) {
-        Layout draft = ElkLoader.newLayout().apply(part);
+    private static Layout layOut(Graph part, LongConsumer memory) {
+        Layout draft = ElkLoader.newLayout().apply(part, memory);
         List<Link> links = new ArrayList<>(part.links());
         Map<Integer, List<Integer>> entering = new TreeMap<>();
         for (int i = 0; i < links.size(); i++) {
@@ -85,7 +85,7 @@ final class GraphLayout {
         entering.forEach((box, numbers) -> separate(numbers, part.boxes().get(box), draft, links));
         return links.equals(part.links())
                 ? draft
-                : ElkLoader.newLayout().apply(new Graph(part.frames(), part.boxes(), links));
+                : ElkLoader.newLayout().apply(new Graph(part.frames(), part.boxes(), links), memory);
     }
 
     private static int middle(Graph graph, Layout layout, int box) {

@@ -1,6 +1,6 @@
 package dev.topoxy.app.groups;
 
-/** Thrown when a stored description cannot be returned. The message is intended for users. */
+/** Thrown when a stored description cannot be returned or drawn. The message is intended for users. */
 public final class NotAvailableException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -10,7 +10,7 @@ public final class NotAvailableException extends RuntimeException {
     /**
      * @param temporary whether the same request may succeed soon
      */
-    NotAvailableException(String message, boolean temporary) {
+    public NotAvailableException(String message, boolean temporary) {
         super(message);
         this.temporary = temporary;
     }

@@ -48,17 +48,24 @@ export class Camera {
   /** Zooms around a point of the element. The default is its center. */
   zoom(factor, x = this.svg.clientWidth / 2, y = this.svg.clientHeight / 2) {
     this.moved = true;
-    const scale = Math.min(MAX_SCALE, Math.max(MIN_SCALE, this.scale * factor));
+    const scale = Math.min(MAX_SCALE, Math.max(Math.min(MIN_SCALE, this.wholeScale()), this.scale * factor));
     this.x = x - (x - this.x) * scale / this.scale;
     this.y = y - (y - this.y) * scale / this.scale;
     this.scale = scale;
     this.place();
   }
 
+  /** Returns the scale at which the whole drawing is visible. */
+  wholeScale() {
+    const room = size => Math.max(1, size - 40);
+    const {width, height} = this.drawing;
+    return Math.min(room(this.svg.clientWidth) / width, room(this.svg.clientHeight) / height, 1.15);
+  }
+
   /** Shows the whole drawing. */
   fit() {
     const {clientWidth: width, clientHeight: height} = this.svg;
-    this.scale = Math.max(MIN_SCALE, Math.min((width - 40) / this.drawing.width, (height - 40) / this.drawing.height, 1.15));
+    this.scale = this.wholeScale();
     this.x = (width - this.drawing.width * this.scale) / 2;
     this.y = (height - this.drawing.height * this.scale) / 2;
     this.place();

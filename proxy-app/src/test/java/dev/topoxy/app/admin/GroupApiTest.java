@@ -586,6 +586,24 @@ class GroupApiTest {
     }
 
     @Test
+    void a_drawing_uses_only_memory_that_client_requests_leave_free() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "count", "counts", "out"));
+        HeapShare requests = HeapShare.of(HeapOwner.REQUESTS);
+        long used = requests.used();
+        long free = requests.capacity() - used;
+        assertThat(requests.tryAcquire(free)).isTrue();
+        try {
+            HttpResponse<String> drawing = get(groupPath("g") + "/drawing");
+            assertThat(drawing.statusCode()).isEqualTo(503);
+            assertThat(drawing.headers().firstValue("Retry-After")).isPresent();
+        } finally {
+            requests.release(free);
+        }
+        assertThat(get(groupPath("g") + "/drawing").statusCode()).isEqualTo(200);
+        assertThat(requests.used()).isEqualTo(used);
+    }
+
+    @Test
     void a_topology_that_is_too_large_to_draw_is_printed() throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < 4_000; i++) {

@@ -40,8 +40,11 @@ class DrawingTest {
     private static final Produced<String, String> WRITTEN = Produced.with(Serdes.String(), Serdes.String());
 
     private static Drawing draw(Topology topology) {
-        return Drawing.of(
-                TopologyDiagram.of(Described.pushed(topology.describe()), bytes -> {}), "application", bytes -> {});
+        return draw(TopologyDiagram.of(Described.pushed(topology.describe()), bytes -> {}));
+    }
+
+    private static Drawing draw(Diagram diagram) {
+        return Drawing.of(diagram, "application", bytes -> {}, bytes -> {});
     }
 
     private static Topology fulfilment() {
@@ -202,12 +205,11 @@ class DrawingTest {
 
     @Test
     void hostile_topologies_are_drawn_like_others() {
-        Drawing drawing = Drawing.of(hostile(), "", bytes -> {});
+        Drawing drawing = draw(hostile());
         assertIsReadable(drawing);
         assertThat(drawing.width()).isLessThan(1_000);
         assertThat(drawing.frames().get(0).label()).startsWith("<img src=x").doesNotContain("\u202e", "\u0000");
-        assertThat(Drawing.of(new Diagram(bytes -> {}), "", bytes -> {}).shapes())
-                .isEmpty();
+        assertThat(draw(new Diagram(bytes -> {})).shapes()).isEmpty();
     }
 
     @Test
