@@ -10,6 +10,9 @@ import {TopBar} from './components/top-bar.js';
 import {Login} from './views/login.js';
 import {Overview} from './views/overview.js';
 
+/** Time for the browser to paint the first view before it loads the next one. */
+const PRELOAD_DELAY_MS = 300;
+
 const loadApplication = async () => (await import('./views/application.js')).Application;
 const Application = lazy(loadApplication);
 const Lineage = lazy(async () => (await import('./views/lineage.js')).Lineage);
@@ -36,7 +39,7 @@ function Page() {
   const loaded = live.data !== undefined;
   useEffect(() => {
     if (loaded) {
-      loadApplication().catch(() => {});
+      setTimeout(() => loadApplication().catch(() => {}), PRELOAD_DELAY_MS);
     }
   }, [loaded]);
 

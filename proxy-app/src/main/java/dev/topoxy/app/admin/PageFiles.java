@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Serves the files of the web page from the JAR file. */
@@ -13,14 +14,24 @@ final class PageFiles {
     private static final String DIRECTORY = "/dev/topoxy/page/";
 
     /** A file name without slashes, so that no request can leave its folder. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z-]*(\\.[a-z]+)*\\.(css|js)");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z-]*(\\.[a-z]+)*\\.js");
 
     private static final Map<String, String> TYPES = Map.of(
-            "css", "text/css; charset=utf-8",
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "json", AdminResponse.JSON,
             "svg", AdminResponse.SVG);
+
+    /** The style sheets in the order of the cascade. The page appears sooner if they are sent in one response. */
+    private static final List<String> STYLES = List.of(
+            "styles/tokens.css",
+            "styles/base.css",
+            "styles/overview.css",
+            "styles/topology.css",
+            "styles/drawing.css",
+            "styles/members.css",
+            "styles/versions.css",
+            "vendor/uplot/uPlot.min.css");
 
     private PageFiles() {}
 
@@ -35,6 +46,7 @@ final class PageFiles {
                     drawingExpected.run();
                     return response("views/application.js");
                 }),
+                Route.get("/styles.css", AccessControl.Access.PAGE, (request, arguments) -> styles()),
                 file("/", "index.html"),
                 file("/app.js", "app.js"),
                 file("/favicon.svg", "favicon.svg"),
@@ -42,7 +54,6 @@ final class PageFiles {
                 folder("components"),
                 folder("components/drawing"),
                 folder("lib"),
-                folder("styles"),
                 folder("vendor/preact"),
                 folder("vendor/uplot"),
                 folder("views"));
@@ -62,14 +73,21 @@ final class PageFiles {
         });
     }
 
+    private static AdminResponse styles() {
+        return AdminResponse.ok("text/css; charset=utf-8", out -> STYLES.forEach(file -> out.append(read(file))));
+    }
+
     private static AdminResponse response(String file) {
-        String type = TYPES.get(file.substring(file.lastIndexOf('.') + 1));
+        String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));
+        return AdminResponse.ok(type, out -> out.append(read(file)));
+    }
+
+    private static byte[] read(String file) {
         try (InputStream in = PageFiles.class.getResourceAsStream(DIRECTORY + file)) {
-            if (in == null || type == null) {
+            if (in == null) {
                 throw new NotFoundException("The page has no such file.");
             }
-            byte[] content = in.readAllBytes();
-            return AdminResponse.ok(type, out -> out.append(content));
+            return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

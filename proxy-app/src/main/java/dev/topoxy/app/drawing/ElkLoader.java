@@ -71,7 +71,8 @@ final class ElkLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(LAYOUT)) {
+        // Asking the parent first would search the whole class path in vain for hundreds of classes.
+        if (!name.startsWith(LAYOUT) && !name.startsWith("org.eclipse.") && !name.startsWith("com.google.common.")) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -82,8 +83,9 @@ final class ElkLoader extends ClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
+        String path = name.replace('.', '/') + ".class";
         for (JarFile file : files) {
-            ZipEntry entry = file.getEntry(name.replace('.', '/') + ".class");
+            ZipEntry entry = file.getEntry(path);
             if (entry != null) {
                 try (InputStream in = file.getInputStream(entry)) {
                     byte[] code = in.readAllBytes();

@@ -50,7 +50,10 @@ export function age(ms) {
 }
 
 export function clock(time, withSeconds = false) {
-  return new Date(time).toLocaleTimeString('en-GB', withSeconds ? {} : {hour: '2-digit', minute: '2-digit'});
+  // The first call of toLocaleTimeString would delay the first view.
+  const at = new Date(time);
+  const parts = [at.getHours(), at.getMinutes(), at.getSeconds()].slice(0, withSeconds ? 3 : 2);
+  return parts.map(part => String(part).padStart(2, '0')).join(':');
 }
 
 function daysBetween(time, now) {

@@ -3,12 +3,13 @@ import {amount, duration, rate} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href} from '../lib/router.js';
 import {Icon} from '../components/icons.js';
+import {lazy} from '../components/lazy.js';
 import {Main} from '../components/main.js';
 import {NotLoaded} from '../components/messages.js';
-import {Members} from './members.js';
 import {Topology} from './topology.js';
-import {Versions} from './versions.js';
 
+const Members = lazy(async () => (await import('./members.js')).Members);
+const Versions = lazy(async () => (await import('./versions.js')).Versions);
 const TABS = {topology: ['Topology', Topology], members: ['Members', Members], versions: ['Versions', Versions]};
 
 function Figure({name, value, format = String, tone, children}) {
