@@ -18,6 +18,9 @@ import java.util.function.LongConsumer;
 /** A diagram of shapes and lines between them. Some shapes are inside frames. Names may contain any text. */
 public final class Diagram {
 
+    /** Suffix that distinguishes a removed element from a new one with the same name. */
+    public static final String REMOVED_SUFFIX = " (removed)";
+
     /** The type of element that a shape represents. */
     public enum Kind {
         SOURCE,

@@ -3,6 +3,7 @@ package dev.topoxy.app.drawing;
 import static java.util.Map.entry;
 
 import dev.topoxy.app.drawing.Diagram.Kind;
+import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.app.drawing.Diagram.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
 import java.util.Locale;
@@ -72,7 +73,7 @@ final class ShortNames {
     private ShortNames() {}
 
     static Step step(Shape shape) {
-        String name = shape.name();
+        String name = shape.mark() == Mark.REMOVED ? shape.name().replace(Diagram.REMOVED_SUFFIX, "") : shape.name();
         Matcher repartition = REPARTITION.matcher(name);
         if (repartition.matches()) {
             String part = repartition.group(1);

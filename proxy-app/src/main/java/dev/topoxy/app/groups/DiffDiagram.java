@@ -36,8 +36,6 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  */
 public final class DiffDiagram {
 
-    private static final String REMOVED = " (removed)";
-
     private final Map<String, Subtopology> before = new HashMap<>();
     private final Map<String, Mark> nodes = new HashMap<>();
     private final Map<String, Mark> lines = new HashMap<>();
@@ -106,7 +104,7 @@ public final class DiffDiagram {
     }
 
     private Subtopology removed(Subtopology gone) {
-        String id = gone.id() + REMOVED;
+        String id = gone.id() + Diagram.REMOVED_SUFFIX;
         markRemoved(id, gone.nodes());
         return new Subtopology(id, gone.nodes());
     }
@@ -135,7 +133,7 @@ public final class DiffDiagram {
             merged.computeIfPresent(change.after(), (name, node) -> old == null ? node : withRemoved(node, old));
         }
         for (NodeRef gone : changes.removed()) {
-            String name = merged.containsKey(gone.name()) ? gone.name() + REMOVED : gone.name();
+            String name = merged.containsKey(gone.name()) ? gone.name() + Diagram.REMOVED_SUFFIX : gone.name();
             newNames.put(gone.name(), name);
             Node node = earlier.get(gone.name());
             if (node != null) {

@@ -177,6 +177,14 @@ class DrawingTest {
     }
 
     @Test
+    void a_removed_step_has_a_short_name_even_if_a_new_step_has_the_same_name() {
+        Diagram diagram = new Diagram(bytes -> {});
+        OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame("0", "0", false)));
+        diagram.shape(new Diagram.Shape(Kind.SOURCE, "KSTREAM-SOURCE-0000000000 (removed)", "", frame, Mark.REMOVED));
+        assertThat(draw(diagram).shapes().get(0).steps()).extracting(Step::label).containsExactly("source 0");
+    }
+
+    @Test
     void a_topic_that_only_one_subtopology_uses_is_drawn_inside_it() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("orders", TEXT).merge(builder.stream("retries", TEXT)).to("retries", WRITTEN);
