@@ -76,6 +76,8 @@ final class PageMeasurement {
         Browser browser =
                 Browser.start(bed.directory()).orElseThrow(() -> new IllegalStateException("Chromium is missing"));
         browser.look(1440, 900, false);
+        // Chromium keeps a processor busy for more than a second after it has started.
+        pause();
         return browser;
     }
 
@@ -115,7 +117,7 @@ final class PageMeasurement {
         }
     }
 
-    /** Waits as long as a person who reads the overview. The page prepares for the next view in this time. */
+    /** Waits as long as a person needs to enter an address or read the overview. */
     private static void pause() {
         try {
             Thread.sleep(2_000);
