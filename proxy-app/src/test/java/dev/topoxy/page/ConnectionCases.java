@@ -35,6 +35,31 @@ abstract class ConnectionCases extends PageCases {
     }
 
     @Test
+    void a_hidden_tab_has_no_connection() {
+        open("");
+        browser.evaluate("""
+                window.connections = [];
+                window.fetch = (send => (path, options) => {
+                  if (path.includes('/events')) {
+                    connections.push(options.signal);
+                  }
+                  return send(path, options);
+                })(window.fetch);
+                window.setHidden = value => {
+                  Object.defineProperty(document, 'hidden', {value, configurable: true});
+                  document.dispatchEvent(new Event('visibilitychange'));
+                };
+                location.hash = '#/empty';
+                """);
+        awaitText(".message", "No applications yet");
+        browser.evaluate("setHidden(true)");
+        browser.await("connections.every(signal => signal.aborted)");
+        browser.evaluate("setHidden(false)");
+        browser.await("connections.some(signal => !signal.aborted)");
+        assertQuiet();
+    }
+
+    @Test
     void a_connection_without_a_response_is_reported() {
         open("");
         // Shortens the time after which a silent connection counts as lost.

@@ -25,6 +25,20 @@ abstract class OverviewCases extends PageCases {
     }
 
     @Test
+    void numbers_are_lower_bounds_if_some_instances_use_another_proxy() {
+        open("");
+        String properties = """
+                {cluster: 'prod-eu', route: {params: {}}, live: {data: {
+                  total: 1, complete: true, counts: {healthy: 1},
+                  applications: [{
+                    application: 'shop', status: 'healthy', problems: [],
+                    lag: 412, partial: true, instances: {seen: 9, total: 12}}]}}}
+                """;
+        assertThat(rendered("views/overview.js", "Overview", properties)).contains("412+", "9 of 12 seen");
+        assertQuiet();
+    }
+
+    @Test
     void a_search_with_the_keyboard_leads_to_a_topic() {
         open("");
         browser.press("/");
