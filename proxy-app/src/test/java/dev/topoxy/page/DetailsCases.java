@@ -37,7 +37,7 @@ abstract class DetailsCases extends PageCases {
         assertThat(text(".details .reason")).doesNotContain("global stores");
         // The producer is not a Streams application, and older clients do not send what they write.
         open(application("shop", "?node=t%3Apayments"));
-        awaitText(".details .facts", "Written byno other known");
+        awaitText(".details .facts", "Written byno other known application");
         assertQuiet();
     }
 

@@ -22,6 +22,7 @@ import org.eclipse.elk.alg.layered.options.LayeredOptions;
 import org.eclipse.elk.core.data.LayoutMetaDataService;
 import org.eclipse.elk.core.math.ElkPadding;
 import org.eclipse.elk.core.math.KVector;
+import org.eclipse.elk.core.options.ContentAlignment;
 import org.eclipse.elk.core.options.Direction;
 import org.eclipse.elk.core.options.EdgeLabelPlacement;
 import org.eclipse.elk.core.options.HierarchyHandling;
@@ -45,7 +46,7 @@ import org.eclipse.elk.graph.util.ElkGraphUtil;
 public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> {
 
     private static final int MAX_SECONDS = 20;
-    private static final int FRAME_WIDTH = 230;
+    private static final int FRAME_WIDTH = 250;
     private static final int FRAME_HEIGHT = 60;
     private static final ElkPadding FRAME_PADDING = new ElkPadding(38, 16, 16, 16);
 
@@ -173,6 +174,7 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
         frame.setDimensions(FRAME_WIDTH, FRAME_HEIGHT);
         frame.setProperty(LayeredOptions.PADDING, new ElkPadding(FRAME_PADDING));
         frame.setProperty(LayeredOptions.NODE_SIZE_CONSTRAINTS, SizeConstraint.minimumSize());
+        frame.setProperty(LayeredOptions.CONTENT_ALIGNMENT, ContentAlignment.centerCenter());
         // ELK exchanges the two when it lays out from top to bottom.
         frame.setProperty(LayeredOptions.NODE_SIZE_MINIMUM, new KVector(FRAME_HEIGHT, FRAME_WIDTH));
         return frame;

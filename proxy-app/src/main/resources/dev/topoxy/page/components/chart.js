@@ -1,7 +1,7 @@
 import {html, useEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
 import {clock} from '../lib/format.js';
 
-const HEIGHT = 112;
+const HEIGHT = 94;
 
 /** Resolves a color of the stylesheet for a canvas. */
 function color(element, value) {
@@ -42,31 +42,15 @@ function drawEvents(plot, events, element) {
 }
 
 function options(element, events, tone, onCursor) {
-  const axis = {
-    stroke: () => color(element, 'var(--quiet)'),
-    font: '11px ' + getComputedStyle(element).fontFamily,
-    ticks: {show: false},
-  };
   const line = () => color(element, `var(--${tone === '' ? 'flow' : tone + '-solid'})`);
   return {
     width: element.clientWidth,
     height: HEIGHT,
-    padding: [6, 4, 0, 0],
+    padding: [6, 4, 2, 0],
     legend: {show: false},
     cursor: {y: false, drag: {x: false, y: false}, points: {size: 7}},
     scales: {y: {range: (plot, least, most) => [0, Math.max(1, most * 1.05)]}},
-    axes: [
-      {
-        ...axis,
-        size: 20,
-        gap: 4,
-        space: 90,
-        incrs: [1, 2, 5, 10, 15, 30].map(minutes => minutes * 60),
-        grid: {show: false},
-        values: (plot, times) => times.map(time => clock(time * 1000)),
-      },
-      {show: false},
-    ],
+    axes: [{show: false}, {show: false}],
     series: [{}, {stroke: line, fill: () => translucent(line()), width: 2, points: {show: false}}],
     hooks: {
       draw: [plot => drawEvents(plot, events.current, element)],
@@ -120,6 +104,7 @@ export function Chart({values, end, intervalMs, label, format, tone = '', events
   return html`
     <figure class="chart">
       <div ref=${element} role="img" aria-label=${label} />
+      <div class="time-range number"><span>${clock(times[0] * 1000)}</span><span>now</span></div>
       <figcaption class="number" hidden=${value === undefined || value === null}>
         ${value !== undefined && value !== null && html`${clock(times[cursor] * 1000, true)} <b>${format(value)}</b>`}
       </figcaption>

@@ -152,9 +152,9 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
       <${Facts} of=${{
         Read: topic.inPerSecond === undefined ? undefined : rate(topic.inPerSecond),
         Written: topic.outPerSecond === undefined ? undefined : rate(topic.outPerSecond),
-        'Written by': shape.role !== 'input' ? undefined : others(writers).length === 0 ? 'no other known' : others(writers),
+        'Written by': shape.role !== 'input' ? undefined : others(writers).length === 0 ? 'no other known application' : others(writers),
         'Read by': shape.role === 'internal' ? undefined : others(readers).length > 0 ? others(readers)
-          : shape.role === 'output' ? 'no other known' : undefined,
+          : shape.role === 'output' ? 'no other known application' : undefined,
       }} />
       <div class="actions">
         ${slow && html`

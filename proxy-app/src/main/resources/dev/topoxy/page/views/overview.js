@@ -222,7 +222,7 @@ function Empty({complete}) {
       <h2>No applications yet</h2>
       <p>
         Set <code>bootstrap.servers</code> of a Kafka Streams application to the address of this proxy. The application
-        appears here as soon as it joins its group.
+        appears here as soon as it joins its group. For example:
       </p>
       <pre tabindex="0">
         <code>bootstrap.servers=${location.hostname || 'localhost'}:19092${'\n'}group.protocol=streams</code></pre>
