@@ -9,7 +9,8 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +48,9 @@ final class ElkLoader extends ClassLoader {
 
     /** Returns a function that lays out one connected graph. */
     @SuppressWarnings("unchecked")
-    static Function<Graph, Layout> newLayout() {
+    static BiFunction<Graph, LongConsumer, Layout> newLayout() {
         try {
-            return (Function<Graph, Layout>) Loaded.LAYOUT.newInstance();
+            return (BiFunction<Graph, LongConsumer, Layout>) Loaded.LAYOUT.newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -70,7 +71,8 @@ final class ElkLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(LAYOUT)) {
+        // Asking the parent first would search the whole class path in vain for hundreds of classes.
+        if (!name.startsWith(LAYOUT) && !name.startsWith("org.eclipse.") && !name.startsWith("com.google.common.")) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
@@ -81,8 +83,9 @@ final class ElkLoader extends ClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
+        String path = name.replace('.', '/') + ".class";
         for (JarFile file : files) {
-            ZipEntry entry = file.getEntry(name.replace('.', '/') + ".class");
+            ZipEntry entry = file.getEntry(path);
             if (entry != null) {
                 try (InputStream in = file.getInputStream(entry)) {
                     byte[] code = in.readAllBytes();

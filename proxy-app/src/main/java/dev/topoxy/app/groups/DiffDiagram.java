@@ -3,6 +3,7 @@ package dev.topoxy.app.groups;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Diagram.Frame;
 import dev.topoxy.app.drawing.Diagram.Mark;
+import dev.topoxy.filters.description.DescriptionTopics;
 import dev.topoxy.filters.diff.NameChanges;
 import dev.topoxy.filters.diff.NodeChanges;
 import dev.topoxy.filters.diff.NodeChanges.Edge;
@@ -14,7 +15,6 @@ import dev.topoxy.filters.diff.TopologyDiff;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,8 +35,6 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * nodes and edges that were removed from the older one.
  */
 public final class DiffDiagram {
-
-    private static final String REMOVED = " (removed)";
 
     private final Map<String, Subtopology> before = new HashMap<>();
     private final Map<String, Mark> nodes = new HashMap<>();
@@ -106,7 +104,7 @@ public final class DiffDiagram {
     }
 
     private Subtopology removed(Subtopology gone) {
-        String id = gone.id() + REMOVED;
+        String id = gone.id() + Diagram.REMOVED_SUFFIX;
         markRemoved(id, gone.nodes());
         return new Subtopology(id, gone.nodes());
     }
@@ -135,7 +133,7 @@ public final class DiffDiagram {
             merged.computeIfPresent(change.after(), (name, node) -> old == null ? node : withRemoved(node, old));
         }
         for (NodeRef gone : changes.removed()) {
-            String name = merged.containsKey(gone.name()) ? gone.name() + REMOVED : gone.name();
+            String name = merged.containsKey(gone.name()) ? gone.name() + Diagram.REMOVED_SUFFIX : gone.name();
             newNames.put(gone.name(), name);
             Node node = earlier.get(gone.name());
             if (node != null) {
@@ -215,28 +213,10 @@ public final class DiffDiagram {
 
     /** Marks the topics that only one of the versions uses, whether it reads or writes them. */
     private void markTopics(StreamsGroupTopologyDescription older, StreamsGroupTopologyDescription newer) {
-        Set<String> added = topics(newer);
-        added.removeAll(topics(older));
-        added.forEach(name -> topicMarks.put(name, Mark.ADDED));
-        Set<String> removed = topics(older);
-        removed.removeAll(topics(newer));
-        removed.forEach(name -> topicMarks.put(name, Mark.REMOVED));
-    }
-
-    /** Returns the topics that a topology reads or writes. */
-    private static Set<String> topics(StreamsGroupTopologyDescription description) {
-        Set<String> topics = new HashSet<>();
-        for (Subtopology subtopology : description.subtopologies()) {
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Source source) {
-                    topics.addAll(source.topics());
-                } else if (node instanceof Sink sink) {
-                    sink.topic().ifPresent(topics::add);
-                }
-            }
+        DescriptionTopics.of(older).forEach(name -> topicMarks.put(name, Mark.REMOVED));
+        for (String name : DescriptionTopics.of(newer)) {
+            topicMarks.put(name, topicMarks.containsKey(name) ? Mark.NONE : Mark.ADDED);
         }
-        description.globalStores().forEach(store -> topics.addAll(store.source().topics()));
-        return topics;
     }
 
     private TopologyDiagram.Marks marks() {

@@ -12,26 +12,22 @@ import dev.topoxy.app.drawing.Drawing.Step;
 import dev.topoxy.app.groups.Described;
 import dev.topoxy.app.groups.TopologyDiagram;
 import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.testkit.RandomTopology;
 import dev.topoxy.testkit.Topologies;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
-import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Produced;
-import org.apache.kafka.streams.kstream.StreamJoined;
 import org.junit.jupiter.api.Test;
 
 /** What people see in a drawing: positions of shapes, the course of edges, and names. */
@@ -44,8 +40,11 @@ class DrawingTest {
     private static final Produced<String, String> WRITTEN = Produced.with(Serdes.String(), Serdes.String());
 
     private static Drawing draw(Topology topology) {
-        return Drawing.of(
-                TopologyDiagram.of(Described.pushed(topology.describe()), bytes -> {}), "application", bytes -> {});
+        return draw(TopologyDiagram.of(Described.pushed(topology.describe()), bytes -> {}));
+    }
+
+    private static Drawing draw(Diagram diagram) {
+        return Drawing.of(diagram, "application", bytes -> {}, bytes -> {});
     }
 
     private static Topology fulfilment() {
@@ -59,40 +58,6 @@ class DrawingTest {
         orders.join(products, order -> order, (order, product) -> order + product)
                 .toStream()
                 .to("joined", WRITTEN);
-        return builder.build();
-    }
-
-    /** Returns a topology in which random streams are split, merged, joined, counted and written. */
-    private static Topology random(int seed, int operations) {
-        Random random = new Random(seed);
-        StreamsBuilder builder = new StreamsBuilder();
-        List<KStream<String, String>> streams = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            streams.add(builder.stream("input-" + i, TEXT));
-        }
-        for (int i = 0; i < operations; i++) {
-            KStream<String, String> stream = streams.get(random.nextInt(streams.size()));
-            KStream<String, String> other = streams.get(random.nextInt(streams.size()));
-            switch (random.nextInt(7)) {
-                case 0 -> streams.add(stream.merge(other));
-                case 1 ->
-                    streams.add(stream.selectKey((key, value) -> value)
-                            .groupByKey()
-                            .count()
-                            .toStream()
-                            .mapValues(count -> count.toString()));
-                case 2 -> stream.to("output-" + i, WRITTEN);
-                case 3 -> stream.to("input-" + random.nextInt(4), WRITTEN);
-                case 4 ->
-                    streams.add(stream.join(
-                            other,
-                            (one, two) -> one + two,
-                            JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(1)),
-                            StreamJoined.with(Serdes.String(), Serdes.String(), Serdes.String())));
-                default ->
-                    streams.add(stream.filter((key, value) -> value != null).mapValues(value -> value));
-            }
-        }
         return builder.build();
     }
 
@@ -173,13 +138,13 @@ class DrawingTest {
         assertIsReadable(draw(fulfilment()));
         assertIsReadable(draw(foreignKeyJoin()));
         for (int seed = 0; seed < 12; seed++) {
-            assertIsReadable(draw(random(seed, 5 + 3 * seed)));
+            assertIsReadable(draw(RandomTopology.of(seed, 5 + 3 * seed)));
         }
     }
 
     @Test
     void topics_are_above_their_readers_and_steps_above_their_successors() {
-        for (Topology topology : List.of(fulfilment(), foreignKeyJoin(), random(1, 30))) {
+        for (Topology topology : List.of(fulfilment(), foreignKeyJoin(), RandomTopology.of(1, 30))) {
             Drawing drawing = draw(topology);
             Map<String, Shape> shapes =
                     drawing.shapes().stream().collect(Collectors.toMap(Shape::id, Function.identity()));
@@ -212,6 +177,14 @@ class DrawingTest {
     }
 
     @Test
+    void a_removed_step_has_a_short_name_even_if_a_new_step_has_the_same_name() {
+        Diagram diagram = new Diagram(bytes -> {});
+        OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame("0", "0", false)));
+        diagram.shape(new Diagram.Shape(Kind.SOURCE, "KSTREAM-SOURCE-0000000000 (removed)", "", frame, Mark.REMOVED));
+        assertThat(draw(diagram).shapes().get(0).steps()).extracting(Step::label).containsExactly("source 0");
+    }
+
+    @Test
     void a_topic_that_only_one_subtopology_uses_is_drawn_inside_it() {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream("orders", TEXT).merge(builder.stream("retries", TEXT)).to("retries", WRITTEN);
@@ -240,12 +213,11 @@ class DrawingTest {
 
     @Test
     void hostile_topologies_are_drawn_like_others() {
-        Drawing drawing = Drawing.of(hostile(), "", bytes -> {});
+        Drawing drawing = draw(hostile());
         assertIsReadable(drawing);
         assertThat(drawing.width()).isLessThan(1_000);
         assertThat(drawing.frames().get(0).label()).startsWith("<img src=x").doesNotContain("\u202e", "\u0000");
-        assertThat(Drawing.of(new Diagram(bytes -> {}), "", bytes -> {}).shapes())
-                .isEmpty();
+        assertThat(draw(new Diagram(bytes -> {})).shapes()).isEmpty();
     }
 
     @Test
