@@ -5,11 +5,10 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.RefreshMode;
 import dev.topoxy.filters.broker.GroupQueries;
+import dev.topoxy.filters.broker.GroupQueries.GroupState;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,14 +18,6 @@ import org.slf4j.LoggerFactory;
  * detector therefore describes the group before it forwards the join. Used only on the connection's event loop.
  */
 final class RestartDetector {
-
-    private enum GroupState {
-        DELETED,
-        /** All members have left, or a deployment has reset the group. */
-        EMPTY,
-        /** The group has members, or its state is unknown. */
-        OTHER
-    }
 
     private static final Logger log = LoggerFactory.getLogger(RestartDetector.class);
 
@@ -52,11 +43,11 @@ final class RestartDetector {
             return CompletableFuture.completedFuture(OptionalLong.empty());
         }
         long now = cluster.nanoTime();
-        return stateOf(groupId, call)
+        return GroupQueries.state(call, groupId)
                 .thenApply(state -> {
                     // When several members join at once, the first of them may have created the group after the broker
                     // was asked.
-                    if (state == GroupState.DELETED && !cluster.groups().isNewSince(groupId, now)) {
+                    if (state == GroupState.NOT_FOUND && !cluster.groups().isNewSince(groupId, now)) {
                         cluster.forget(groupId, call);
                     }
                     return state == GroupState.EMPTY ? OptionalLong.of(now) : OptionalLong.empty();
@@ -65,35 +56,6 @@ final class RestartDetector {
                     log.debug("Cannot determine whether group {} is empty", LogText.quoted(groupId), failure);
                     return OptionalLong.empty();
                 });
-    }
-
-    private CompletableFuture<GroupState> stateOf(String groupId, Call call) {
-        return GroupQueries.describe(call, groupId).thenCompose(group -> {
-            GroupState state = stateOf(group);
-            return state == GroupState.DELETED && cluster.deployments().isEnabled(groupId)
-                    ? deletedOrReset(groupId, call)
-                    : CompletableFuture.completedFuture(state);
-        });
-    }
-
-    private static GroupState stateOf(DescribedGroup group) {
-        Errors error = Errors.forCode(group.errorCode());
-        if (error == Errors.GROUP_ID_NOT_FOUND) {
-            return GroupState.DELETED;
-        }
-        return error == Errors.NONE && group.members().isEmpty() ? GroupState.EMPTY : GroupState.OTHER;
-    }
-
-    /** Distinguishes a deleted group from one that a deployment has reset. Brokers report the same error for both. */
-    private static CompletableFuture<GroupState> deletedOrReset(String groupId, Call call) {
-        return GroupQueries.isReset(call, groupId).thenCompose(isReset -> {
-            if (isReset) {
-                return CompletableFuture.completedFuture(GroupState.EMPTY);
-            }
-            // If a member has joined since the reset, the group exists again.
-            return GroupQueries.describe(call, groupId)
-                    .thenApply(again -> stateOf(again) == GroupState.DELETED ? GroupState.DELETED : GroupState.OTHER);
-        });
     }
 
     /**

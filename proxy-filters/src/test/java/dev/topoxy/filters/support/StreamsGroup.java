@@ -32,6 +32,7 @@ public final class StreamsGroup {
     public int authorizedOperations = READ_AND_DESCRIBE;
     public Errors describeGroupsError = Errors.NONE;
     public Errors describeError = Errors.NONE;
+    private String classicState = "Dead";
 
     public StreamsGroup(String id) {
         this.id = id;
@@ -44,6 +45,7 @@ public final class StreamsGroup {
                 (DescribeGroupsRequestData request) -> new DescribeGroupsResponseData()
                         .setGroups(List.of(new DescribeGroupsResponseData.DescribedGroup()
                                 .setGroupId(request.groups().get(0))
+                                .setGroupState(classicState)
                                 .setErrorCode(describeGroupsError.code())
                                 .setAuthorizedOperations(
                                         describeGroupsError == Errors.NONE
@@ -62,6 +64,12 @@ public final class StreamsGroup {
             return accepted(request, List.of());
         });
         return this;
+    }
+
+    /** Makes the group a classic group in the given state. */
+    public void useClassicProtocol(String state) {
+        delete();
+        classicState = state;
     }
 
     /** Deletes the group at the broker. The next join creates it again. */

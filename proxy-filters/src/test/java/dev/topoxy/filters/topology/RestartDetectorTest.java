@@ -331,6 +331,25 @@ class RestartDetectorTest {
     }
 
     @Test
+    void an_application_that_returns_from_the_classic_protocol_keeps_its_history() {
+        start("m1");
+        push("m1", "before");
+        group.useClassicProtocol("Empty");
+        start("m2");
+        push("m2", "after");
+        assertThat(versions()).extracting(DescriptionVersion::memberId).containsExactly("m2", "m1");
+    }
+
+    @Test
+    void a_join_deletes_nothing_while_members_with_the_classic_protocol_are_running() {
+        start("m1");
+        push("m1", "before");
+        group.useClassicProtocol("Stable");
+        joinWithOlderClient("m2");
+        assertThat(described(connection)).isEqualTo("before");
+    }
+
+    @Test
     void an_empty_group_keeps_its_description_until_another_one_is_pushed() {
         start("m1");
         push("m1", "before");
