@@ -302,9 +302,10 @@ public final class DescriptionTracker {
             this.seenAtMs = seenAtMs;
         }
 
-        /** Returns a state with the given status and no backoff. */
+        /** Returns a state with the given status and no backoff. A stored description ends an earlier rejection. */
         private State with(Status newStatus) {
-            return new State(id, newStatus, rejected, NO_ATTEMPT, Long.MIN_VALUE, seenAtMs);
+            boolean stillRejected = rejected && newStatus != Status.STORED;
+            return new State(id, newStatus, stillRejected, NO_ATTEMPT, Long.MIN_VALUE, seenAtMs);
         }
 
         private State asRejected() {

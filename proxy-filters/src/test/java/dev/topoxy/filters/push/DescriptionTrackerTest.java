@@ -49,6 +49,16 @@ class DescriptionTrackerTest {
     }
 
     @Test
+    void a_corrected_description_is_requested_again_if_the_store_loses_it() {
+        markMissing();
+        tracker.rejected("g", FIRST);
+        tracker.stored("g", FIRST);
+        tracker.inDoubt("g");
+        markMissing();
+        assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.ASK);
+    }
+
+    @Test
     void the_backoff_doubles_up_to_an_hour() {
         markMissing();
         var windows = new ArrayList<Long>();
