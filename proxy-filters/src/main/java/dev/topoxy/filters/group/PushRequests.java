@@ -96,6 +96,12 @@ final class PushRequests {
         rejection = reason.map(text -> text.substring(0, Math.min(text.length(), MAX_REASON_CHARS)));
     }
 
+    /** Forgets the last request and its result. */
+    synchronized void clearResult() {
+        requestedAt = OptionalLong.empty();
+        rejection = Optional.empty();
+    }
+
     /** Returns the time of the last request that no push has followed. */
     synchronized OptionalLong requestedAt() {
         return requestedAt;

@@ -60,9 +60,13 @@ final class TrackedGroup {
     synchronized void learn(TopologyVersion current) {
         describing = false;
         failedToDescribe = false;
-        if (!topology.equals(Optional.of(current))) {
-            topology = Optional.of(current);
+        if (topology.isPresent() && !topology.get().equals(current)) {
+            // Another version of the application is running, possibly with another release of Kafka Streams.
+            canPush = false;
+            partialTopology = Optional.empty();
+            pushes.clearResult();
         }
+        topology = Optional.of(current);
     }
 
     synchronized boolean startDescribing(long now) {

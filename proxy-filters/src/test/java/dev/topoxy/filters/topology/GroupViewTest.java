@@ -143,6 +143,26 @@ class GroupViewTest {
     }
 
     @Test
+    void the_partial_topology_of_a_previous_version_is_not_displayed() {
+        send(group.join("m1"), 0);
+        group.sourceTopic = "changed";
+        send(group.join("m2"), 1);
+        assertThat(view().partialTopology()).isEmpty();
+    }
+
+    @Test
+    void the_pushes_of_a_version_are_not_displayed_after_a_rollback_to_older_clients() {
+        group.sourceTopic = "x".repeat(MAX_BYTES);
+        send(group.join("m1"), 1);
+        send(group.push("m1"), 0);
+        group.sourceTopic = "in";
+        send(group.join("m2"), 0);
+        assertThat(view().rejection()).isEmpty();
+        assertThat(view().canPush()).isFalse();
+        assertThat(view().partialTopology()).isPresent();
+    }
+
+    @Test
     void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
         GroupRegistry small = new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 100_000), () -> now);
         small.learn(group.topology());
