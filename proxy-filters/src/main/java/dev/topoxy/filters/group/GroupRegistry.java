@@ -145,7 +145,7 @@ public final class GroupRegistry {
         find(groupId).ifPresent(group -> group.setDescriptionBytes(bytes));
     }
 
-    /** Returns the size of the group's description when it was last loaded, or 0 if it is not known. */
+    /** Returns the size of the group's description when it was last pushed or loaded, or 0 if it is not known. */
     public int descriptionBytes(String groupId) {
         return find(groupId).map(TrackedGroup::descriptionBytes).orElse(0);
     }

@@ -165,6 +165,7 @@ final class DescriptionUpdateFilter
 
     private StreamsGroupTopologyDescriptionUpdateResponseData accept(Push push) {
         cluster.groups().pushed(push.groupId(), Optional.empty());
+        cluster.groups().setDescriptionBytes(push.groupId(), push.descriptionBytes().getAsInt());
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }

@@ -182,6 +182,24 @@ class DescribeFilterTest {
     }
 
     @Test
+    void a_large_description_that_has_replaced_a_small_one_waits_for_memory() {
+        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        ScriptedConnection client = connectionWith(share, TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
+        client.send(group.join("m1"), 1).join();
+        client.send(group.push("m1"), 0).join();
+        client.send(request(List.of("g1")), 1).join();
+        var large = group.push("m1");
+        large.topologyDescription().subtopologies().get(0).setSubtopologyId("x".repeat(30_000));
+        client.send(large, 0).join();
+        assertThat(share.tryAcquire(4_990_000)).isTrue();
+
+        CompletableFuture<StreamsGroupDescribeResponseData> response = client.send(request(List.of("g1")), 1);
+        assertThat(response).isNotDone();
+        share.release(4_990_000);
+        assertThat(response.join().groups().get(0).topologyDescription()).isNotNull();
+    }
+
+    @Test
     void a_description_of_unknown_size_is_returned_while_the_response_of_the_broker_uses_memory() {
         HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
         assertThat(share.tryAcquire(share.capacity() / 4)).isTrue();
