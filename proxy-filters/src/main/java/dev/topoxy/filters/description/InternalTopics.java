@@ -17,6 +17,7 @@ public final class InternalTopics {
 
     private static final String FOREIGN_KEY_JOIN = "KTABLE-FK-JOIN-";
     private static final String CHANGELOG = "-changelog";
+    private static final int MAX_TOPIC_CHARS = 249;
 
     private final Set<String> topics = new HashSet<>();
 
@@ -56,9 +57,13 @@ public final class InternalTopics {
         return Set.copyOf(topics);
     }
 
-    /** Returns the name of a store's changelog topic. */
+    /**
+     * Returns the name of a store's changelog topic. An id that is too long for any topic is cut off, because a client
+     * could otherwise make the proxy copy 32 KB for each of thousands of stores.
+     */
     public static String changelog(String applicationId, String store) {
-        return applicationId + "-" + store + CHANGELOG;
+        String prefix = applicationId.substring(0, Math.min(applicationId.length(), MAX_TOPIC_CHARS));
+        return prefix + "-" + store + CHANGELOG;
     }
 
     /** Returns the name of the store with the given changelog topic. */

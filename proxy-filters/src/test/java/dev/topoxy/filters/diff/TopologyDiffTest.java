@@ -3,14 +3,18 @@ package dev.topoxy.filters.diff;
 import static dev.topoxy.filters.diff.TopologyBuilder.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.topoxy.filters.diff.Consequence.Severity;
 import dev.topoxy.filters.diff.NodeChanges.Edge;
 import dev.topoxy.filters.diff.NodeChanges.NodeChange;
 import dev.topoxy.filters.diff.NodeChanges.NodeKind;
 import dev.topoxy.filters.diff.NodeChanges.NodeMove;
 import dev.topoxy.filters.diff.NodeChanges.NodeRef;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
@@ -41,6 +45,22 @@ class TopologyDiffTest {
         assertThat(diff.isEmpty()).isTrue();
         assertThat(diff.consequences()).isEmpty();
         assertThat(diff.toString()).isEqualTo("No changes.\n");
+    }
+
+    @Test
+    void a_long_application_id_is_not_copied_for_each_store() {
+        Set<String> stores = IntStream.range(0, 2_000).mapToObj(i -> "s" + i).collect(Collectors.toSet());
+        StreamsGroupTopologyDescription before = new StreamsGroupTopologyDescription(
+                List.of(new Subtopology("0", List.of(new Processor("p", stores, Set.of())))), List.of());
+        String applicationId = "x".repeat(Short.MAX_VALUE);
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+        long start = threads.getCurrentThreadAllocatedBytes();
+        TopologyDiff diff = TopologyDiff.between(applicationId, before, COUNT);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - start;
+
+        assertThat(allocated).isLessThan((long) stores.size() * applicationId.length());
+        assertThat(summary(diff)).contains("INFO 2000 topics are left behind");
     }
 
     @Test
