@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
@@ -46,6 +45,9 @@ public final class GroupQueries {
 
     /** The default of consumers, which brokers have to accept. */
     private static final int SESSION_TIMEOUT_MS = 45_000;
+
+    /** Limits the heap for a request for offsets to about 200 KB. */
+    private static final int MAX_OFFSETS = 5_000;
 
     private static final String EMPTY_CLASSIC_GROUP = "Empty";
     private static final String NO_CLASSIC_GROUP = "Dead";
@@ -184,26 +186,34 @@ public final class GroupQueries {
 
     /**
      * Returns whether topics are empty, as far as the broker of this connection has replicas of their partitions. Other
-     * topics are missing.
+     * topics are missing, and so are those that exceed a total of {@value #MAX_OFFSETS} partitions.
      *
      * @param topics the numbers of partitions of the topics
      */
     public static CompletableFuture<Map<String, Boolean>> areEmpty(Call call, Map<String, Integer> topics) {
-        if (topics.isEmpty()) {
+        Map<String, Integer> checked = new HashMap<>();
+        int remaining = MAX_OFFSETS;
+        for (Map.Entry<String, Integer> topic : topics.entrySet()) {
+            if (topic.getValue() <= remaining) {
+                checked.put(topic.getKey(), topic.getValue());
+                remaining -= topic.getValue();
+            }
+        }
+        if (checked.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
-        return offsets(call, topics, ListOffsetsRequest.EARLIEST_TIMESTAMP)
-                .thenCombine(offsets(call, topics, ListOffsetsRequest.LATEST_TIMESTAMP), GroupQueries::empty);
+        return offsetSums(call, checked, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                .thenCombine(offsetSums(call, checked, ListOffsetsRequest.LATEST_TIMESTAMP), GroupQueries::empty);
     }
 
-    private static Map<String, Boolean> empty(Map<TopicPartition, Long> earliest, Map<TopicPartition, Long> latest) {
+    private static Map<String, Boolean> empty(Map<String, Long> earliest, Map<String, Long> latest) {
         Map<String, Boolean> empty = new HashMap<>();
-        earliest.forEach((partition, offset) ->
-                empty.merge(partition.topic(), offset.equals(latest.get(partition)), Boolean::logicalAnd));
+        earliest.forEach((topic, sum) -> empty.put(topic, sum.equals(latest.get(topic))));
         return empty;
     }
 
-    private static CompletableFuture<Map<TopicPartition, Long>> offsets(
+    /** Returns the sum of the offsets for each topic. */
+    private static CompletableFuture<Map<String, Long>> offsetSums(
             Call call, Map<String, Integer> topics, long timestamp) {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 // Followers only respond to this id. The leaders may be other brokers.
@@ -219,17 +229,15 @@ public final class GroupQueries {
                         .toList());
         return GroupQueries.<ListOffsetsResponseData>send(call, request, ApiKeys.LIST_OFFSETS.latestVersion())
                 .thenApply(response -> {
-                    Map<TopicPartition, Long> offsets = new HashMap<>();
+                    Map<String, Long> sums = new HashMap<>();
                     for (ListOffsetsTopicResponse topic : response.topics()) {
                         for (ListOffsetsPartitionResponse partition : topic.partitions()) {
                             if (partition.errorCode() == Errors.NONE.code()) {
-                                offsets.put(
-                                        new TopicPartition(topic.name(), partition.partitionIndex()),
-                                        partition.offset());
+                                sums.merge(topic.name(), partition.offset(), Long::sum);
                             }
                         }
                     }
-                    return offsets;
+                    return sums;
                 });
     }
 

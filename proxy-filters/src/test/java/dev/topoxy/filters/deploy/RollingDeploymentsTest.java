@@ -417,6 +417,16 @@ class RollingDeploymentsTest {
     }
 
     @Test
+    void the_offsets_of_many_thousands_of_partitions_are_not_requested() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 20_000);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
+        assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS)).isEmpty();
+    }
+
+    @Test
     void a_member_of_the_running_version_joins_while_a_new_version_waits() {
         join(OLD, "old1");
         join(WITH_RETURNS, "new");
