@@ -23,8 +23,11 @@ record Review(
     /** Most descriptions need less than a tenth. */
     private static final int MAX_DESCRIPTION_BYTES = 64 << 10;
 
+    /** Further ones are dropped, so that a review cannot evict the state of other groups. */
+    private static final int MAX_CONSEQUENCES = 100;
+
     Review {
-        consequences = List.copyOf(consequences);
+        consequences = consequences.stream().limit(MAX_CONSEQUENCES).toList();
     }
 
     Review(Optional<Uuid> running, Optional<String> refusal, List<Consequence> consequences) {

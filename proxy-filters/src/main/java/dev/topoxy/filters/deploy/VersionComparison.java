@@ -44,6 +44,15 @@ record VersionComparison(
             "The internal topics of both versions cannot be compared",
             "The broker has not initialized the running version, usually because a source topic is missing.");
 
+    /** Limits the time and the heap for a comparison of topics, which runs on an event loop. */
+    private static final int MAX_ELEMENTS = 1_000;
+
+    private static final Consequence TOO_LARGE = new Consequence(
+            Severity.LOSS,
+            "The topologies are too large to compare",
+            "Without the descriptions of both versions, each may have at most " + MAX_ELEMENTS
+                    + " topics and subtopologies.");
+
     private static final int MAX_REASONS = 3;
 
     /**
@@ -113,12 +122,17 @@ record VersionComparison(
             return decide(consequences);
         }
         reuse.ifPresent(consequences::add);
+        PartialTopology before = PartialTopology.of(running.topology().get());
+        PartialTopology after = PartialTopology.of(joining);
+        if (Math.max(before.elements(), after.elements()) > MAX_ELEMENTS) {
+            consequences.add(TOO_LARGE);
+            return decide(consequences);
+        }
         InternalTopicSettings settings = running.settings(joining);
         TopologyDiff.between(
                         groupId,
-                        TopologyFromTopics.of(
-                                groupId, PartialTopology.of(running.topology().get())),
-                        TopologyFromTopics.of(groupId, PartialTopology.of(joining)),
+                        TopologyFromTopics.of(groupId, before),
+                        TopologyFromTopics.of(groupId, after),
                         settings)
                 .consequences()
                 .stream()

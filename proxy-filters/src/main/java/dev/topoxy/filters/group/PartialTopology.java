@@ -36,6 +36,10 @@ public record PartialTopology(List<Subtopology> subtopologies) {
             changelogs = List.copyOf(changelogs);
         }
 
+        private int topics() {
+            return sourceTopics.size() + repartitionSources.size() + repartitionSinks.size() + changelogs.size();
+        }
+
         private long bytes() {
             return BYTES_PER_SUBTOPOLOGY
                     + HeapSize.of(id)
@@ -88,6 +92,12 @@ public record PartialTopology(List<Subtopology> subtopologies) {
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the number of subtopologies plus the number of topics in each of them. */
+    public int elements() {
+        return subtopologies.size()
+                + subtopologies.stream().mapToInt(Subtopology::topics).sum();
     }
 
     private static <T> List<String> names(List<T> topics, Function<T, String> name) {

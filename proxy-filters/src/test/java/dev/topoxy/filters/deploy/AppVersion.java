@@ -4,6 +4,7 @@ import dev.topoxy.filters.description.InternalTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
@@ -22,6 +23,12 @@ record AppVersion(String input, int partitions, List<String> stores) {
 
     static AppVersion of(String... stores) {
         return new AppVersion("orders", 4, List.of(stores));
+    }
+
+    AppVersion withMoreStores(int number) {
+        List<String> all = new ArrayList<>(stores);
+        IntStream.range(0, number).forEach(i -> all.add("s" + i));
+        return new AppVersion(input, partitions, all);
     }
 
     AppVersion withPartitions(int number) {

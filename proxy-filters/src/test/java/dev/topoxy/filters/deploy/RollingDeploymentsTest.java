@@ -427,6 +427,23 @@ class RollingDeploymentsTest {
     }
 
     @Test
+    void more_than_a_thousand_topics_are_not_compared() {
+        sendAsOldClient(OLD.join("old"));
+
+        assertThat(sendAsOldClient(OLD.withMoreStores(1_000).join("new")).errorMessage())
+                .contains("too large to compare", "set topology.changes to allow");
+    }
+
+    @Test
+    void at_most_a_hundred_consequences_are_kept() {
+        join(OLD.withMoreStores(200), "old");
+        join(OLD, "new");
+
+        assertThat(deployments.find(AppVersion.APPLICATION).orElseThrow().consequences())
+                .hasSize(100);
+    }
+
+    @Test
     void a_member_of_the_running_version_joins_while_a_new_version_waits() {
         join(OLD, "old1");
         join(WITH_RETURNS, "new");
