@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapReservation;
 import dev.topoxy.core.memory.HeapShareFullException;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.DescriptionHeapSize;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.store.DescriptionVersion;

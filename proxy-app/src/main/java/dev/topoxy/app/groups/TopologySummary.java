@@ -1,6 +1,7 @@
 package dev.topoxy.app.groups;
 
 import dev.topoxy.filters.description.DescriptionCodec;
+import dev.topoxy.filters.description.DescriptionHeapSize;
 import dev.topoxy.filters.description.InternalTopics;
 import dev.topoxy.filters.store.DescriptionVersion;
 import dev.topoxy.filters.store.GroupDocument;

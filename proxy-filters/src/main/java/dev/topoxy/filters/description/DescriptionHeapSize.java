@@ -1,4 +1,4 @@
-package dev.topoxy.app.groups;
+package dev.topoxy.filters.description;
 
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /** Estimates the heap size of a description. */
-final class DescriptionHeapSize {
+public final class DescriptionHeapSize {
 
     private static final int NODE_BYTES = 250;
 
@@ -20,7 +20,8 @@ final class DescriptionHeapSize {
 
     private DescriptionHeapSize() {}
 
-    static long of(StreamsGroupTopologyDescription description) {
+    /** Returns the heap size of a description, in bytes. */
+    public static long of(StreamsGroupTopologyDescription description) {
         long bytes = 0;
         for (Subtopology subtopology : description.subtopologies()) {
             bytes += NODE_BYTES + nodes(subtopology.nodes());
@@ -46,7 +47,8 @@ final class DescriptionHeapSize {
         return bytes;
     }
 
-    static long names(Collection<String> names) {
+    /** Returns the heap size of a set of names, in bytes. */
+    public static long names(Collection<String> names) {
         return names.stream().mapToLong(DescriptionHeapSize::name).sum();
     }
 
