@@ -2,12 +2,12 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.broker.GroupQueries;
 import dev.topoxy.filters.deploy.VersionComparison.Running;
 import dev.topoxy.filters.description.DescriptionDigest;
+import dev.topoxy.filters.description.DescriptionHeapSize;
 import dev.topoxy.filters.diff.LeftoverTopics;
 import dev.topoxy.filters.diff.RequiredTopics;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -38,13 +38,17 @@ final class ChangeReviewer {
     /** The estimated heap of a loaded description and its comparison. Few need more. */
     private static final int COMPARISON_BYTES = 2 << 20;
 
+    /** The heap of a comparison, as a multiple of that of both descriptions. */
+    private static final int COPIES = 2;
+
     private final TopologyDescriptionService service;
     private final GroupRegistry registry;
-    private final HeapShare heap = HeapShare.of(HeapOwner.RESPONSES);
+    private final HeapShare heap;
 
-    ChangeReviewer(TopologyDescriptionService service, GroupRegistry registry) {
+    ChangeReviewer(TopologyDescriptionService service, GroupRegistry registry, HeapShare heap) {
         this.service = service;
         this.registry = registry;
+        this.heap = heap;
     }
 
     /**
@@ -126,13 +130,30 @@ final class ChangeReviewer {
                 })
                 .thenApplyAsync(before -> Optional.of(
                         before.isPresent()
-                                ? comparison
-                                        .ofDescriptions(
-                                                before.get(), after.get(), hasRun(comparison.groupId(), after.get()))
-                                        .with(DescriptionVersion.pushed(
-                                                call.context(), Uuid.ZERO_UUID, after.get(), Instant.now()))
+                                ? compareDescriptions(comparison, before.get(), after.get(), call)
                                 : comparison.ofTopics()))
                 .whenComplete((review, failure) -> heap.release(COMPARISON_BYTES));
+    }
+
+    /** Fails if there is too little heap. If that does not change, the topics are compared a little later. */
+    private Review compareDescriptions(
+            VersionComparison comparison,
+            StreamsGroupTopologyDescription before,
+            StreamsGroupTopologyDescription after,
+            Call call) {
+        long needed = COPIES * (DescriptionHeapSize.of(before) + DescriptionHeapSize.of(after));
+        long additional = Math.max(0, needed - COMPARISON_BYTES);
+        if (!heap.tryAcquire(additional)) {
+            throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
+                    "The proxy has too little memory to compare the descriptions of both versions. Raise its -Xmx.");
+        }
+        try {
+            return comparison
+                    .ofDescriptions(before, after, hasRun(comparison.groupId(), after))
+                    .with(DescriptionVersion.pushed(call.context(), Uuid.ZERO_UUID, after, Instant.now()));
+        } finally {
+            heap.release(additional);
+        }
     }
 
     /** Returns whether a version has run before. Blocks while the store reads the group's history. */

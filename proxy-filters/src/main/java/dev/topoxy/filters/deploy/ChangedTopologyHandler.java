@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.broker.GroupQueries;
 import dev.topoxy.filters.deploy.Deployment.State;
@@ -14,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -55,16 +57,19 @@ public final class ChangedTopologyHandler {
 
     private final RollingDeployments deployments;
     private final ChangeReviewer reviewer;
+    private final HeapShare heap;
 
     /**
      * Creates a handler.
      *
      * @param service the plugin, which has the description of the running version
+     * @param heap the heap share for decoded joins and for comparisons
      */
     public ChangedTopologyHandler(
-            RollingDeployments deployments, GroupRegistry registry, TopologyDescriptionService service) {
+            RollingDeployments deployments, GroupRegistry registry, TopologyDescriptionService service, HeapShare heap) {
         this.deployments = deployments;
-        this.reviewer = new ChangeReviewer(service, registry);
+        this.reviewer = new ChangeReviewer(service, registry, heap);
+        this.heap = heap;
     }
 
     /** Sends a heartbeat to the broker, in a version that the broker supports. */
@@ -119,7 +124,7 @@ public final class ChangedTopologyHandler {
             return CompletableFuture.completedFuture(new Result(Optional.empty(), rejection));
         }
         Optional<WaitingMember> member =
-                deployments.add(join, exchange.call().context().clientId());
+                deployments.add(join, exchange.call().context().clientId(), heap.capacity() / 2);
         if (member.isEmpty()) {
             rejections.warn(
                     group,
@@ -161,10 +166,29 @@ public final class ChangedTopologyHandler {
                             .setStatus(List.of())));
         }
         member.seen(deployments.nanoTime());
+        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> waitOn(member, false));
+    }
+
+    private CompletableFuture<Result> joinOrAdvance(WaitingMember member, Exchange exchange) {
         return join(member, exchange)
                 .thenCompose(result -> result.isPresent()
                         ? CompletableFuture.completedFuture(result.get())
                         : advance(member, exchange));
+    }
+
+    /**
+     * Runs a step that decodes the member's join, which can be much larger than the request that caused the step.
+     *
+     * @return empty if there is too little heap; a later heartbeat then repeats the step
+     */
+    private <T> Optional<CompletableFuture<T>> withHeapForJoin(
+            WaitingMember member, Supplier<CompletableFuture<T>> step) {
+        if (!heap.tryAcquire(member.decodedBytes())) {
+            return Optional.empty();
+        }
+        return Optional.of(CompletableFuture.completedFuture(step)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> heap.release(member.decodedBytes())));
     }
 
     private void remove(WaitingMember member) {
@@ -181,7 +205,8 @@ public final class ChangedTopologyHandler {
             String groupId, String memberId, StreamsGroupTopologyDescription description, Call call) {
         return deployments
                 .member(groupId, memberId)
-                .map(member -> review(member.version(), Optional.of(description), call))
+                .flatMap(member ->
+                        withHeapForJoin(member, () -> review(member.version(), Optional.of(description), call)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

@@ -100,7 +100,7 @@ final class NewVersion {
     }
 
     /** Adds a member, or replaces it if it joins again. Returns empty if there are too many members. */
-    synchronized Optional<WaitingMember> add(Deployment.Member details, ByteBuffer join, long now) {
+    synchronized Optional<WaitingMember> add(Deployment.Member details, ByteBuffer join, long decodedBytes, long now) {
         boolean isNewAttempt = !hasMembers(now);
         if (isNewAttempt) {
             Duration time = timeout;
@@ -121,7 +121,7 @@ final class NewVersion {
             repeatReview();
             replacedRunning = false;
         }
-        WaitingMember member = new WaitingMember(this, details, join, now);
+        WaitingMember member = new WaitingMember(this, details, join, decodedBytes, now);
         members.put(details.memberId(), member);
         return Optional.of(member);
     }

@@ -1,10 +1,12 @@
 package dev.topoxy.filters.deploy;
 
+import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
 import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.TopologyChanges;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -131,18 +133,24 @@ public final class RollingDeployments {
         return member;
     }
 
-    /** Adds a member that was rejected because of its topology. Returns empty if it needs too much memory. */
-    Optional<WaitingMember> add(StreamsGroupHeartbeatRequestData join, String clientId) {
+    /**
+     * Adds a member that was rejected because of its topology. Returns empty if it needs too much memory.
+     *
+     * @param maxDecodedBytes the limit for the heap size of the decoded join
+     */
+    Optional<WaitingMember> add(StreamsGroupHeartbeatRequestData join, String clientId, long maxDecodedBytes) {
         ByteBuffer topology = WaitingMember.serialize(Objects.requireNonNull(join.topology()));
         ByteBuffer rest = WaitingMember.serialize(join.duplicate().setTopology(null));
-        if (topology.capacity() + rest.capacity() > maxJoinBytes) {
+        long decodedBytes =
+                DecodeBudget.cost(Unpooled.wrappedBuffer(topology)) + DecodeBudget.cost(Unpooled.wrappedBuffer(rest));
+        if (topology.capacity() + rest.capacity() > maxJoinBytes || decodedBytes > maxDecodedBytes) {
             return Optional.empty();
         }
         long now = nanoTime.getAsLong();
         String processId = Objects.requireNonNullElse(join.processId(), "");
         var details = new Deployment.Member(join.memberId(), clientId, processId, clock.instant());
         Optional<WaitingMember> member =
-                version(join.groupId(), topology, now).flatMap(version -> version.add(details, rest, now));
+                version(join.groupId(), topology, now).flatMap(version -> version.add(details, rest, decodedBytes, now));
         changed(join.groupId());
         return member;
     }

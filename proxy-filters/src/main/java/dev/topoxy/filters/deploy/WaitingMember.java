@@ -26,6 +26,7 @@ final class WaitingMember {
     private final NewVersion version;
     private final Deployment.Member details;
     private final ByteBuffer join;
+    private final long decodedBytes;
     private boolean responded;
     private OptionalLong notifiedAt = OptionalLong.empty();
     private volatile long lastSeen;
@@ -35,10 +36,11 @@ final class WaitingMember {
      *
      * @param join the join request without its topology, which all members of the version share
      */
-    WaitingMember(NewVersion version, Deployment.Member details, ByteBuffer join, long now) {
+    WaitingMember(NewVersion version, Deployment.Member details, ByteBuffer join, long decodedBytes, long now) {
         this.version = version;
         this.details = details;
         this.join = join;
+        this.decodedBytes = decodedBytes;
         this.lastSeen = now;
     }
 
@@ -54,6 +56,11 @@ final class WaitingMember {
     StreamsGroupHeartbeatRequestData join() {
         return new StreamsGroupHeartbeatRequestData(new ByteBufferAccessor(join.duplicate()), SERIALIZED_VERSION)
                 .setTopology(version.topology());
+    }
+
+    /** Returns the heap size of the result of {@link #join()}, in bytes. */
+    long decodedBytes() {
+        return decodedBytes;
     }
 
     NewVersion version() {

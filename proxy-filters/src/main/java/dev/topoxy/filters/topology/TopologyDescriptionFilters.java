@@ -38,6 +38,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
     private final LongSupplier nanoTime;
     private final GroupRegistry groups;
     private final RollingDeployments deployments;
+    private final ChangedTopologyHandler changes;
     private final DescriptionMemory responseMemory;
 
     /** Creates the filters for a plugin that is already running, without deployments of changed topologies. */
@@ -59,7 +60,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
      * @param settings settings for the filters; those for the plugin are ignored
      * @param changes settings for deploying changed topologies
      * @param listener listener for pushes
-     * @param responses heap share for descriptions in responses
+     * @param responses heap share for descriptions in responses, and for responses to members that wait
      * @param nanoTime clock like {@link System#nanoTime}
      * @param clock clock for times that are displayed
      */
@@ -78,6 +79,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
         this.nanoTime = nanoTime;
         this.groups = new GroupRegistry(groupShare, nanoTime, clock);
         this.deployments = new RollingDeployments(changes, groupShare, nanoTime, clock);
+        this.changes = new ChangedTopologyHandler(deployments, groups, plugin, responses);
         this.responseMemory = new DescriptionMemory(responses);
     }
 
@@ -125,7 +127,6 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
     public List<Filter<?, ?>> create(ClientConnection connection) {
         NativeSupport broker = new NativeSupport(settings.nativeMode(), nanoTime);
         AcceptedMembers members = groups.newConnection();
-        ChangedTopologyHandler changes = new ChangedTopologyHandler(deployments, groups, plugin);
         DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, broker, members, changes);
         return List.of(
                 new HeartbeatFilter(this, broker, members, changes),

@@ -18,6 +18,7 @@ import dev.topoxy.filters.topology.TopologyDescriptionFilters;
 import dev.topoxy.filters.topology.TopologyListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -37,6 +38,7 @@ class RollingDeploymentsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     private final SimulatedCoordinator coordinator = new SimulatedCoordinator();
+    private final HeapShare heap = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
     private final TopologyDescriptionService store;
     private RollingDeployments deployments;
     private ScriptedConnection connection;
@@ -54,7 +56,7 @@ class RollingDeploymentsTest {
                 TopologyDescriptionSettings.memory(),
                 new TopologyChangeSettings(changes, Map.of(), TIMEOUT),
                 TopologyListener.NONE,
-                HeapShare.of(HeapOwner.RESPONSES),
+                heap,
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));
         deployments = filters.deployments();
@@ -441,6 +443,44 @@ class RollingDeploymentsTest {
 
         assertThat(deployments.find(AppVersion.APPLICATION).orElseThrow().consequences())
                 .hasSize(100);
+    }
+
+    @Test
+    void a_member_continues_to_wait_while_there_is_no_memory_for_its_join() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        leave("old");
+
+        assertThat(heap.tryAcquire(heap.capacity())).isTrue();
+        assertThat(beat("new").memberEpoch()).isEqualTo(ChangedTopologyHandler.WAITING_EPOCH);
+        heap.release(heap.capacity());
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_member_does_not_wait_if_its_join_would_use_most_of_the_memory() {
+        join(OLD, "old");
+        StreamsGroupHeartbeatRequestData join = OLD.join("new");
+        join.topology().subtopologies().get(0).setSourceTopics(Collections.nCopies(50_000, "a"));
+
+        assertThat(send(join).errorMessage()).isEqualTo(coordinator.rejection);
+    }
+
+    @Test
+    void topics_are_compared_if_the_descriptions_need_too_much_memory() {
+        join(OLD, "old");
+        send(WITH_RETURNS.join("new"));
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
+                .<StreamsGroupTopologyDescriptionUpdateResponseData>send(
+                        WITH_RETURNS.withMoreStores(5_000).description("new"), 0)
+                .join();
+        assertThat(response.errorMessage()).contains("too little memory to compare");
+
+        leave("old");
+        now += Duration.ofSeconds(20).toNanos();
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
     }
 
     @Test
