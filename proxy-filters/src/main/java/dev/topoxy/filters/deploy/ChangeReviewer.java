@@ -2,6 +2,7 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.broker.GroupQueries;
@@ -15,6 +16,7 @@ import dev.topoxy.filters.group.TopologyDescriptionIds;
 import dev.topoxy.filters.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.plugin.TopologyVersion;
 import dev.topoxy.filters.store.DescriptionVersion;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +26,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ChangeReviewer {
 
-    private static final Logger log = LoggerFactory.getLogger(ChangeReviewer.class);
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(ChangeReviewer.class), Duration.ofMinutes(1));
 
     /** The estimated heap of a loaded description and its comparison. Few need more. */
     private static final int COMPARISON_BYTES = 2 << 20;
@@ -122,6 +124,7 @@ final class ChangeReviewer {
         return service.getTopology(call.context(), running.get())
                 .exceptionally(failure -> {
                     log.warn(
+                            comparison.groupId(),
                             "Cannot load the topology description of group {}. Comparing only the topics of the new"
                                     + " version.",
                             LogText.quoted(running.get().groupId()),
@@ -167,7 +170,7 @@ final class ChangeReviewer {
                             .anyMatch(digest::equals))
                     .isPresent();
         } catch (RuntimeException e) {
-            log.warn("Cannot read the earlier topologies of group {}", LogText.quoted(groupId), e);
+            log.warn(groupId, "Cannot read the earlier topologies of group {}", LogText.quoted(groupId), e);
             return false;
         }
     }

@@ -25,6 +25,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Handles heartbeats of members that the broker rejects because the topology changed. Such a member gets a successful
@@ -52,6 +53,7 @@ public final class ChangedTopologyHandler {
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(ChangedTopologyHandler.class);
+    private static final RateLimitedLog progress = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final RateLimitedLog rejections = new RateLimitedLog(log, Duration.ofMinutes(1));
 
@@ -222,7 +224,9 @@ public final class ChangedTopologyHandler {
                     version.reviewed(review.get());
                     deployments.changed(groupId);
                     if (review.get().isAllowed()) {
-                        log.info(
+                        progress.log(
+                                Level.INFO,
+                                groupId,
                                 "A new version of application {} waits until {} for the instances of the running"
                                         + " version to stop.",
                                 LogText.quoted(groupId),
@@ -260,7 +264,9 @@ public final class ChangedTopologyHandler {
         boolean isFirst = member.version().joined(member);
         if (isFirst) {
             deployments.joined();
-            log.info(
+            progress.log(
+                    Level.INFO,
+                    groupId,
                     "The new version of application {} has replaced the running one. Its committed offsets were kept.",
                     LogText.quoted(groupId));
         }
@@ -282,10 +288,11 @@ public final class ChangedTopologyHandler {
         return review(version, Optional.empty(), exchange.call())
                 .exceptionally(failure -> {
                     // An error response would stop the client.
-                    log.warn(
-                            "Cannot compare the topologies of group {}. Its new version continues to wait.",
+                    warnings.warn(
+                            version.groupId(),
+                            "Cannot compare the topologies of group {}. Its new version continues to wait: {}",
                             LogText.quoted(version.groupId()),
-                            failure);
+                            Errors.maybeUnwrapException(failure).toString());
                     return null;
                 })
                 .thenCompose(done -> version.review()

@@ -14,6 +14,7 @@ import dev.topoxy.filters.plugin.PluginListener;
 import dev.topoxy.filters.plugin.PluginLoader;
 import dev.topoxy.filters.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.support.ScriptedConnection;
+import dev.topoxy.filters.testplugins.LogLines;
 import dev.topoxy.filters.topology.TopologyDescriptionFilters;
 import dev.topoxy.filters.topology.TopologyListener;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
@@ -481,6 +483,20 @@ class RollingDeploymentsTest {
         now += Duration.ofSeconds(20).toNanos();
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
         assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_comparison_that_fails_with_each_heartbeat_does_not_flood_the_log() {
+        join(OLD, "old");
+        coordinator.broker.answerLater(
+                ApiKeys.METADATA, CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception()));
+
+        try (LogLines log = new LogLines(ChangedTopologyHandler.class)) {
+            for (int i = 0; i < 50; i++) {
+                assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorCode()).isZero();
+            }
+            assertThat(log.warnings()).hasSizeBetween(1, 5);
+        }
     }
 
     @Test
