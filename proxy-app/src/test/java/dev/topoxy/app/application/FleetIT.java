@@ -146,10 +146,17 @@ class FleetIT {
 
             two.kill9();
             awaitSameAsBroker(kafka, List.of(first), 1);
+            await("problem", () -> assertThat(first.details().path("problems").toString())
+                    .contains("member_removed", "cut disappeared"));
             two.restart();
             awaitSameAsBroker(kafka, List.of(first, second), 2);
             assertThat(stays.failure()).isEmpty();
             assertThat(cut.failure()).isEmpty();
+
+            cut.close();
+            two.stop();
+            await("last summary", () -> assertThat(first.details().path("rebalances").toString())
+                    .contains("cut left."));
         } finally {
             load.shutdownNow();
         }

@@ -8,6 +8,7 @@ import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.member.Member;
 import dev.topoxy.filters.member.Membership;
 import dev.topoxy.filters.member.MembershipCodec;
 import dev.topoxy.filters.store.kafka.FleetTopic;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,11 @@ public final class Fleet implements AutoCloseable {
     private static final int INTERVALS_TO_EXPIRY = 3;
     private static final int BYTES_PER_SUMMARY = 200;
 
+    /** Time for which an expired summary is kept. Until then, the broker has reassigned the tasks of dead members. */
+    private static final Duration TAKEOVER = Duration.ofSeconds(90);
+
+    private static final long CLOSE_TIMEOUT_MS = 1_000;
+
     /**
      * What another proxy has seen of a group.
      *
@@ -73,6 +80,7 @@ public final class Fleet implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final Duration interval;
+    private final Duration retention;
 
     /** What other proxies have seen, by group and proxy. */
     private final EvictingMap<String, Map<Uuid, Seen>> elsewhere;
@@ -102,11 +110,12 @@ public final class Fleet implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.interval = interval;
+        this.retention = interval.multipliedBy(INTERVALS_TO_EXPIRY).plus(TAKEOVER);
         this.elsewhere = new EvictingMap<>(
                 share,
                 (groupId, proxies) ->
                         proxies.values().stream().mapToLong(Seen::bytes).sum(),
-                interval.multipliedBy(INTERVALS_TO_EXPIRY),
+                retention,
                 nanoTime);
     }
 
@@ -181,6 +190,7 @@ public final class Fleet implements AutoCloseable {
             Set<String> ids = idsHere();
             metrics.ifPresent(exchange -> ids.addAll(exchange.groupIds()));
             for (String groupId : ids) {
+                recordLostMembers(groupId);
                 Optional<byte[]> summary = summary(groupId);
                 if (summary.isPresent() && !opened.send(groupId, summary.get())) {
                     return;
@@ -188,6 +198,20 @@ public final class Fleet implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             log.warn("send", "Could not summarize the members and metrics of a group. Trying again.", e);
+        }
+    }
+
+    /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */
+    void recordLostMembers(String groupId) {
+        List<Member> silent = seenElsewhere(groupId).values().stream()
+                .filter(seen -> !isCurrent(seen))
+                .flatMap(seen -> seen.membership().members().stream())
+                .toList();
+        if (!silent.isEmpty()) {
+            Membership current = membership(groupId);
+            silent.stream()
+                    .filter(current::hasReplaced)
+                    .forEach(member -> groups.removedElsewhere(groupId, member, current.members()));
         }
     }
 
@@ -241,7 +265,7 @@ public final class Fleet implements AutoCloseable {
         long maxUsed = share.capacity() / (isUsedHere ? 2 : 4);
         metrics.ifPresent(exchange -> exchange.makeRoom(groupId, maxUsed));
         Seen replaced = seenElsewhere(groupId).get(proxy);
-        return maxUsed - share.used() + (replaced == null ? 0 : replaced.allBytes());
+        return maxUsed - share.used() + (replaced == null || !isCurrent(replaced) ? 0 : replaced.allBytes());
     }
 
     private Map<Uuid, Seen> seenElsewhere(String groupId) {
@@ -258,17 +282,22 @@ public final class Fleet implements AutoCloseable {
         Seen seen = new Seen(membership, nanoTime.getAsLong(), bytes, in.heapBytes());
         Map<Uuid, Seen> unused = elsewhere.compute(groupId, known -> {
             Map<Uuid, Seen> proxies = new HashMap<>(known == null ? Map.of() : known);
-            proxies.values().removeIf(other -> !isCurrent(other));
+            proxies.values().removeIf(other -> seen.receivedNanos() - other.receivedNanos() > retention.toNanos());
             proxies.put(proxy, seen);
             return proxies;
         });
         groups.seenElsewhere(groupId, membership.members());
     }
 
-    /** Stops the exchange. */
+    /** Stops the exchange. Sends last summaries, so that members that have just left do not count as lost. */
     @Override
     public void close() {
-        sender.ifPresent(ScheduledExecutorService::shutdownNow);
+        sender.filter(executor -> !executor.isShutdown()).ifPresent(executor -> {
+            CompletableFuture.runAsync(() -> topic.ifPresent(this::send), executor)
+                    .completeOnTimeout(null, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .join();
+            executor.shutdownNow();
+        });
         topic.ifPresent(FleetTopic::close);
     }
 }

@@ -228,6 +228,11 @@ public final class GroupRegistry {
         return find(groupId).map(group -> group.members().view(now()));
     }
 
+    /** Records that the broker has removed a member of another proxy, and that the remaining ones have its tasks. */
+    public void removedElsewhere(String groupId, Member member, List<Member> remaining) {
+        changeIfKnown(groupId, group -> group.members().removedElsewhere(member, remaining, now()));
+    }
+
     /** Records members of a group that now send their heartbeats through other proxies. */
     public void seenElsewhere(String groupId, List<Member> members) {
         find(groupId).ifPresent(group -> group.members().seenElsewhere(members));

@@ -169,6 +169,17 @@ public final class GroupMembers {
     }
 
     /**
+     * Records that the broker has removed a member that used another proxy.
+     *
+     * @param remaining the members at all proxies, which have taken over its tasks
+     */
+    public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
+        rebalances.changed(Cause.TIMED_OUT, member, now);
+        rebalances.stopped(member.active(), member.lastSeen(), now);
+        endInterruptions(remaining);
+    }
+
+    /**
      * Records members that now send their heartbeats through other proxies. They are still in the group, and process
      * their tasks.
      */
@@ -179,8 +190,12 @@ public final class GroupMembers {
                 drop(known.id());
             }
         }
+        endInterruptions(others);
+    }
+
+    private void endInterruptions(List<Member> owners) {
         if (rebalances.isWaiting()) {
-            others.forEach(other -> rebalances.started(new HashSet<>(other.active()), other.tasksChanged()));
+            owners.forEach(owner -> rebalances.started(new HashSet<>(owner.active()), owner.tasksChanged()));
         }
     }
 

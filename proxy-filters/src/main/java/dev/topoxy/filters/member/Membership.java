@@ -2,9 +2,11 @@ package dev.topoxy.filters.member;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * The members of a group that send heartbeats through one or more proxies, and the last rebalances.
@@ -22,6 +24,20 @@ public record Membership(List<Member> members, List<Rebalance> rebalances, Optio
     public Membership {
         members = List.copyOf(members);
         rebalances = List.copyOf(rebalances);
+    }
+
+    /** Returns whether other members have taken over all tasks of a member whose departure is not recorded. */
+    public boolean hasReplaced(Member missing) {
+        boolean isRecorded = rebalances.stream()
+                .anyMatch(rebalance -> rebalance.cause() != Rebalance.Cause.JOINED
+                        && rebalance.members().contains(missing.id()));
+        boolean isMember = members.stream().anyMatch(member -> member.id().equals(missing.id()));
+        if (isRecorded || isMember || missing.active().isEmpty()) {
+            return false;
+        }
+        Set<String> waiting = new HashSet<>(missing.active());
+        members.forEach(member -> member.active().forEach(waiting::remove));
+        return waiting.isEmpty();
     }
 
     /**

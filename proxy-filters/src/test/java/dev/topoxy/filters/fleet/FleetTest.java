@@ -61,6 +61,13 @@ class FleetTest {
                     true);
         }
 
+        private List<Rebalance> removals() {
+            fleet.recordLostMembers(GROUP);
+            return fleet.membership(GROUP).rebalances().stream()
+                    .filter(rebalance -> rebalance.cause() == Rebalance.Cause.TIMED_OUT)
+                    .toList();
+        }
+
         private Map<String, List<String>> active() {
             return fleet.membership(GROUP).members().stream().collect(Collectors.toMap(Member::id, Member::active));
         }
@@ -104,6 +111,42 @@ class FleetTest {
         pass(10);
 
         assertThat(one.active()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void a_member_that_dies_with_its_proxy_is_removed_once_when_another_one_has_its_tasks() throws IOException {
+        one.heartbeat("a", 0, 0);
+        other.heartbeat("b", 0, 1);
+        Instant died = now;
+        exchange();
+        pass(40);
+        one.heartbeat("a", 1, 0);
+        assertThat(one.removals()).isEmpty();
+
+        pass(10);
+        one.heartbeat("a", 1, 0, 1);
+        List<Rebalance> removals = one.removals();
+        assertThat(removals).singleElement().satisfies(removal -> {
+            assertThat(removal.instances()).containsExactly("shop-b");
+            assertThat(removal.interruptions())
+                    .containsExactly(
+                            new Rebalance.Interruption(List.of("0_1"), died, Optional.of(now), Rebalance.Reason.MOVED));
+        });
+        pass(20);
+        assertThat(one.removals()).isEqualTo(removals);
+    }
+
+    @Test
+    void a_member_that_outlives_its_proxy_is_not_removed() throws IOException {
+        other.heartbeat("b", 0, 1);
+        exchange();
+        pass(40);
+        one.heartbeat("b", 1, 1);
+        assertThat(one.removals()).isEmpty();
+
+        one.groups.left(GROUP, "b");
+        one.heartbeat("a", 0, 1);
+        assertThat(one.removals()).isEmpty();
     }
 
     @Test
@@ -187,6 +230,8 @@ class FleetTest {
         assertThat(other.active()).containsKeys("a", "b");
         pass(31);
         assertThat(other.fleet.groupIds()).containsExactly(GROUP);
+        pass(90);
+        assertThat(other.active()).isEmpty();
         assertThat(other.share.used()).isZero();
     }
 
