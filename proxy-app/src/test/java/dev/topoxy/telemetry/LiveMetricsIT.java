@@ -83,10 +83,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The metrics that unmodified clients report, compared with what Kafka and the clients know. */
 class LiveMetricsIT {
 
+    private static final String BROKER_VERSION =
+            Objects.requireNonNullElse(System.getProperty("topoxy.telemetry.broker"), KafkaArtifacts.V4_4);
     private static final String JAVA = "apache-kafka-java";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -95,7 +99,7 @@ class LiveMetricsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_4)
+        cluster = SharedBrokers.of(ClusterSpec.of(BROKER_VERSION)
                 .withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
         proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL));
     }
@@ -328,36 +332,32 @@ class LiveMetricsIT {
         return app.streams().metadataForLocalThreads().iterator().next();
     }
 
-    @Test
-    void older_Streams_clients_report_with_both_protocols(@TempDir Path logs) {
-        for (String application : List.of("live-4.2", "live-4.3")) {
-            StreamsApp.Setup setup = StreamsApp.Setup.of(proxy.bootstrap(), application);
-            cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
-        }
-        try (StreamsAppProcess classic = StreamsAppProcess.start(
-                        KafkaArtifacts.V4_2,
-                        proxy.bootstrap(),
-                        "live-4.2",
-                        Map.of("group.protocol", "classic"),
-                        logs.resolve("classic.log"));
-                StreamsAppProcess streams = StreamsAppProcess.start(
-                        KafkaArtifacts.V4_3, proxy.bootstrap(), "live-4.3", Map.of(), logs.resolve("streams.log"))) {
-            for (String application : List.of("live-4.2", "live-4.3")) {
-                await(() -> {
-                    ApplicationMetrics metrics =
-                            proxy.metrics().current(application).orElseThrow(AssertionError::new);
-                    assertThat(metrics.threads())
-                            .singleElement()
-                            .satisfies(thread -> assertThat(thread.state()).contains(State.RUNNING));
-                    assertThat(metrics.tasks()).hasSize(2);
-                    assertThat(metrics.processes())
-                            .singleElement()
-                            .satisfies(process -> assertThat(process.state()).isEqualTo(State.RUNNING));
-                    return true;
-                });
-            }
-            assertThat(classic.jvm().isAlive()).isTrue();
-            assertThat(streams.jvm().isAlive()).isTrue();
+    @ParameterizedTest
+    @CsvSource({
+        KafkaArtifacts.V4_2 + ", classic",
+        KafkaArtifacts.V4_2 + ", streams",
+        KafkaArtifacts.V4_3 + ", classic",
+        KafkaArtifacts.V4_3 + ", streams"
+    })
+    void older_Streams_clients_report_with_both_protocols(String release, String protocol, @TempDir Path logs) {
+        String application = "live-" + release + "-" + protocol;
+        StreamsApp.Setup setup = StreamsApp.Setup.of(proxy.bootstrap(), application);
+        cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
+        try (StreamsAppProcess app = StreamsAppProcess.start(
+                release, proxy.bootstrap(), application, Map.of("group.protocol", protocol), logs.resolve("app.log"))) {
+            await(() -> {
+                ApplicationMetrics metrics =
+                        proxy.metrics().current(application).orElseThrow(AssertionError::new);
+                assertThat(metrics.threads())
+                        .singleElement()
+                        .satisfies(thread -> assertThat(thread.state()).contains(State.RUNNING));
+                assertThat(metrics.tasks()).hasSize(2);
+                assertThat(metrics.processes())
+                        .singleElement()
+                        .satisfies(process -> assertThat(process.state()).isEqualTo(State.RUNNING));
+                return true;
+            });
+            assertThat(app.jvm().isAlive()).isTrue();
         }
     }
 
@@ -398,7 +398,7 @@ class LiveMetricsIT {
 
     @Test
     void a_broker_that_collects_metrics_itself_is_left_alone() throws Exception {
-        ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_4);
+        ClusterSpec spec = ClusterSpec.of(BROKER_VERSION);
         String plugin = "dev.topoxy.testplugin.MetricsReceiver";
         ClusterSpec withReceiver = new ClusterSpec(
                 spec.version(),
@@ -409,7 +409,7 @@ class LiveMetricsIT {
                 Optional.of(TestPluginJar.built(
                         plugin,
                         Workspace.target("kafka").resolve("metrics-receiver.jar"),
-                        KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_4))),
+                        KafkaArtifacts.brokerClassPath(BROKER_VERSION))),
                 spec.advertisedListeners(),
                 spec.jvmArgs(),
                 spec.linked());
