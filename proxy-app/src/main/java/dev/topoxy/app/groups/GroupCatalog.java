@@ -124,7 +124,9 @@ public final class GroupCatalog {
                 id,
                 state,
                 view.flatMap(GroupView::rejection)
-                        .filter(rejection -> state == DescriptionState.REFUSED)
+                        .map(rejection -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
+                                : rejection)
                         .orElse(state.text()),
                 summary.map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)

@@ -211,6 +211,15 @@ class GroupApiTest {
     }
 
     @Test
+    void a_group_whose_latest_description_was_rejected_says_that_an_earlier_one_is_stored() throws Exception {
+        pushOrders();
+        registry.repeatPush("orders", 0);
+        registry.pushed("orders", Optional.of("It is too large."));
+        assertThat(json(groupPath("orders")).get("reason").textValue())
+                .contains("an earlier description is stored", "It is too large.");
+    }
+
+    @Test
     void an_older_client_is_shown_with_its_partial_topology() throws Exception {
         registry.learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
         registry.learnPartialTopology(
