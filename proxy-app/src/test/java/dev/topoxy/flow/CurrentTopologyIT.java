@@ -15,13 +15,16 @@ import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.Workspace;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +191,31 @@ class CurrentTopologyIT {
                     .isTrue();
             assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(recreated.push(Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+        }
+    }
+
+    @Test
+    void a_group_that_returns_from_the_classic_protocol_keeps_its_description() throws Exception {
+        String group = "classic-for-a-while";
+        try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+            RawMember old = RawMember.of(client, group, "old");
+            old.join(Brisk.INPUT);
+            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.leave();
+            try (KafkaConsumer<String, String> classic = new KafkaConsumer<>(
+                    Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", group, "group.protocol", "classic"),
+                    new StringDeserializer(),
+                    new StringDeserializer())) {
+                classic.subscribe(List.of(Brisk.INPUT));
+                Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+                    classic.poll(Duration.ofMillis(100));
+                    return !classic.assignment().isEmpty();
+                });
+            }
+
+            RawMember returned = RawMember.of(client, group, "returned");
+            assertThat(returned.join(Brisk.INPUT).errorCode()).isZero();
             assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }
