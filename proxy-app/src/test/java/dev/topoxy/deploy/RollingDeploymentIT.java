@@ -5,20 +5,31 @@ import static dev.topoxy.deploy.DeployedApplication.awaitTasks;
 import static dev.topoxy.deploy.DeployedApplication.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
 import dev.topoxy.testkit.StreamsAppProcess.Application;
 import dev.topoxy.testkit.Topologies;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingDeploymentIT {
 
     private static final Duration LONG = Duration.ofMinutes(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -107,6 +119,43 @@ class RollingDeploymentIT {
             assertThat(awaitFailure(late)).contains("still running after 5 s", "topology.changes.timeout.ms");
             load.awaitProgress();
             assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void operators_see_versions_that_wait_and_the_setting_that_rejects_others() throws Exception {
+        cluster.createTopics(1, "visible-orders", "visible-returns");
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        String admin = "127.0.0.1:" + FreePorts.one();
+        Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
+                admin: {listen: %s}
+                clusters:
+                  - bootstrap.servers: %s
+                    listen: %s
+                    topology.changes.groups: {visible-waiting: allow}
+                """.formatted(admin, cluster.bootstrap(), listen));
+        try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            for (String group : List.of("visible-waiting", "visible-rejected")) {
+                RawMember old = RawMember.older(client, group, "old");
+                Awaitility.await().atMost(PATIENCE).until(() -> {
+                    client.call(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)), 6);
+                    return old.join("visible-orders").errorCode() == 0;
+                });
+                RawMember.older(client, group, "new").join("visible-orders", "visible-returns");
+            }
+
+            HttpClient http = HttpClient.newHttpClient();
+            HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
+                    .build();
+            Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(http.send(metrics, BodyHandlers.ofString()).body())
+                        .containsPattern("topoxy_deployments\\{.*state=\"waiting\".*} 1");
+                assertThat(proxy.jvm().log())
+                        .content()
+                        .contains("application 'visible-waiting' waits until")
+                        .containsPattern("'visible-rejected'.* set topology.changes to allow-safe");
+            });
         }
     }
 
