@@ -74,6 +74,11 @@ class DeploymentFaultsIT {
                 changed.add(application.start(proxy, Topologies::ordersAndReturns));
                 each.close();
             }
+            long stopped = System.nanoTime();
+            load.awaitProgress();
+            System.out.printf(
+                    "The new version had caught up %d ms after the last old instance had stopped.%n",
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stopped));
             awaitEachCountedOnce(load);
         }
     }
