@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
@@ -488,8 +487,7 @@ class RollingDeploymentsTest {
     @Test
     void a_comparison_that_fails_with_each_heartbeat_does_not_flood_the_log() {
         join(OLD, "old");
-        coordinator.broker.answerLater(
-                ApiKeys.METADATA, CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception()));
+        coordinator.metadataError = Errors.COORDINATOR_LOAD_IN_PROGRESS;
 
         try (LogLines log = new LogLines(ChangedTopologyHandler.class)) {
             for (int i = 0; i < 50; i++) {

@@ -58,6 +58,7 @@ final class SimulatedCoordinator {
     final Set<String> topicsElsewhere = new HashSet<>();
 
     Errors describeError = Errors.NONE;
+    Errors metadataError = Errors.NONE;
 
     /** Whether all source topics exist. Otherwise, the broker returns no subtopologies. */
     boolean initialized = true;
@@ -106,6 +107,7 @@ final class SimulatedCoordinator {
     }
 
     private MetadataResponseData metadata(MetadataRequestData request) {
+        metadataError.maybeThrow();
         MetadataResponseData response = new MetadataResponseData();
         for (MetadataRequestTopic topic : request.topics()) {
             int partitions = topics.getOrDefault(topic.name(), 0);
