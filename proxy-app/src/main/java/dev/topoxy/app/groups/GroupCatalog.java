@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapReservation;
 import dev.topoxy.core.memory.HeapShareFullException;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.DescriptionHeapSize;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.store.DescriptionVersion;
@@ -123,7 +124,9 @@ public final class GroupCatalog {
                 id,
                 state,
                 view.flatMap(GroupView::rejection)
-                        .filter(rejection -> state == DescriptionState.REFUSED)
+                        .map(rejection -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
+                                : rejection)
                         .orElse(state.text()),
                 summary.map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)

@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.broker.GroupQueries;
 import dev.topoxy.filters.deploy.Deployment.State;
@@ -14,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Handles heartbeats of members that the broker rejects because the topology changed. Such a member gets a successful
@@ -50,21 +53,25 @@ public final class ChangedTopologyHandler {
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
     private static final Logger log = LoggerFactory.getLogger(ChangedTopologyHandler.class);
+    private static final RateLimitedLog progress = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofSeconds(10));
     private static final RateLimitedLog rejections = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private final RollingDeployments deployments;
     private final ChangeReviewer reviewer;
+    private final HeapShare heap;
 
     /**
      * Creates a handler.
      *
      * @param service the plugin, which has the description of the running version
+     * @param heap the heap share for decoded joins and for comparisons
      */
     public ChangedTopologyHandler(
-            RollingDeployments deployments, GroupRegistry registry, TopologyDescriptionService service) {
+            RollingDeployments deployments, GroupRegistry registry, TopologyDescriptionService service, HeapShare heap) {
         this.deployments = deployments;
-        this.reviewer = new ChangeReviewer(service, registry);
+        this.reviewer = new ChangeReviewer(service, registry, heap);
+        this.heap = heap;
     }
 
     /** Sends a heartbeat to the broker, in a version that the broker supports. */
@@ -119,7 +126,7 @@ public final class ChangedTopologyHandler {
             return CompletableFuture.completedFuture(new Result(Optional.empty(), rejection));
         }
         Optional<WaitingMember> member =
-                deployments.add(join, exchange.call().context().clientId());
+                deployments.add(join, exchange.call().context().clientId(), heap.capacity() / 2);
         if (member.isEmpty()) {
             rejections.warn(
                     group,
@@ -161,10 +168,29 @@ public final class ChangedTopologyHandler {
                             .setStatus(List.of())));
         }
         member.seen(deployments.nanoTime());
+        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> waitOn(member, false));
+    }
+
+    private CompletableFuture<Result> joinOrAdvance(WaitingMember member, Exchange exchange) {
         return join(member, exchange)
                 .thenCompose(result -> result.isPresent()
                         ? CompletableFuture.completedFuture(result.get())
                         : advance(member, exchange));
+    }
+
+    /**
+     * Runs a step that decodes the member's join, which can be much larger than the request that caused the step.
+     *
+     * @return empty if there is too little heap; a later heartbeat then repeats the step
+     */
+    private <T> Optional<CompletableFuture<T>> withHeapForJoin(
+            WaitingMember member, Supplier<CompletableFuture<T>> step) {
+        if (!heap.tryAcquire(member.decodedBytes())) {
+            return Optional.empty();
+        }
+        return Optional.of(CompletableFuture.completedFuture(step)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> heap.release(member.decodedBytes())));
     }
 
     private void remove(WaitingMember member) {
@@ -181,7 +207,8 @@ public final class ChangedTopologyHandler {
             String groupId, String memberId, StreamsGroupTopologyDescription description, Call call) {
         return deployments
                 .member(groupId, memberId)
-                .map(member -> review(member.version(), Optional.of(description), call))
+                .flatMap(member ->
+                        withHeapForJoin(member, () -> review(member.version(), Optional.of(description), call)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -197,7 +224,9 @@ public final class ChangedTopologyHandler {
                     version.reviewed(review.get());
                     deployments.changed(groupId);
                     if (review.get().isAllowed()) {
-                        log.info(
+                        progress.log(
+                                Level.INFO,
+                                groupId,
                                 "A new version of application {} waits until {} for the instances of the running"
                                         + " version to stop.",
                                 LogText.quoted(groupId),
@@ -235,7 +264,9 @@ public final class ChangedTopologyHandler {
         boolean isFirst = member.version().joined(member);
         if (isFirst) {
             deployments.joined();
-            log.info(
+            progress.log(
+                    Level.INFO,
+                    groupId,
                     "The new version of application {} has replaced the running one. Its committed offsets were kept.",
                     LogText.quoted(groupId));
         }
@@ -257,10 +288,11 @@ public final class ChangedTopologyHandler {
         return review(version, Optional.empty(), exchange.call())
                 .exceptionally(failure -> {
                     // An error response would stop the client.
-                    log.warn(
-                            "Cannot compare the topologies of group {}. Its new version continues to wait.",
+                    warnings.warn(
+                            version.groupId(),
+                            "Cannot compare the topologies of group {}. Its new version continues to wait: {}",
                             LogText.quoted(version.groupId()),
-                            failure);
+                            Errors.maybeUnwrapException(failure).toString());
                     return null;
                 })
                 .thenCompose(done -> version.review()

@@ -145,7 +145,7 @@ public final class GroupRegistry {
         find(groupId).ifPresent(group -> group.setDescriptionBytes(bytes));
     }
 
-    /** Returns the size of the group's description when it was last loaded, or 0 if it is not known. */
+    /** Returns the size of the group's description when it was last pushed or loaded, or 0 if it is not known. */
     public int descriptionBytes(String groupId) {
         return find(groupId).map(TrackedGroup::descriptionBytes).orElse(0);
     }
@@ -226,6 +226,11 @@ public final class GroupRegistry {
     /** Returns the members and rebalances of a group, if the group is known. */
     public Optional<Membership> membership(String groupId) {
         return find(groupId).map(group -> group.members().view(now()));
+    }
+
+    /** Records that the broker has removed a member of another proxy, and that the remaining ones have its tasks. */
+    public void removedElsewhere(String groupId, Member member, List<Member> remaining) {
+        changeIfKnown(groupId, group -> group.members().removedElsewhere(member, remaining, now()));
     }
 
     /** Records members of a group that now send their heartbeats through other proxies. */

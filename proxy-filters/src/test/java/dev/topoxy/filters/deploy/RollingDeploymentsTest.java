@@ -14,10 +14,12 @@ import dev.topoxy.filters.plugin.PluginListener;
 import dev.topoxy.filters.plugin.PluginLoader;
 import dev.topoxy.filters.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.support.ScriptedConnection;
+import dev.topoxy.filters.testplugins.LogLines;
 import dev.topoxy.filters.topology.TopologyDescriptionFilters;
 import dev.topoxy.filters.topology.TopologyListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -37,6 +39,7 @@ class RollingDeploymentsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     private final SimulatedCoordinator coordinator = new SimulatedCoordinator();
+    private final HeapShare heap = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
     private final TopologyDescriptionService store;
     private RollingDeployments deployments;
     private ScriptedConnection connection;
@@ -54,7 +57,7 @@ class RollingDeploymentsTest {
                 TopologyDescriptionSettings.memory(),
                 new TopologyChangeSettings(changes, Map.of(), TIMEOUT),
                 TopologyListener.NONE,
-                HeapShare.of(HeapOwner.RESPONSES),
+                heap,
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));
         deployments = filters.deployments();
@@ -414,6 +417,84 @@ class RollingDeploymentsTest {
         coordinator.topicsElsewhere.add(RETURNS_CHANGELOG);
         assertThat(sendAsOldClient(WITH_REFUNDS.join("other")).errorMessage())
                 .contains("shop-returns-changelog (could not be checked)");
+    }
+
+    @Test
+    void the_offsets_of_many_thousands_of_partitions_are_not_requested() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 20_000);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
+        assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS)).isEmpty();
+    }
+
+    @Test
+    void more_than_a_thousand_topics_are_not_compared() {
+        sendAsOldClient(OLD.join("old"));
+
+        assertThat(sendAsOldClient(OLD.withMoreStores(1_000).join("new")).errorMessage())
+                .contains("too large to compare", "set topology.changes to allow");
+    }
+
+    @Test
+    void at_most_a_hundred_consequences_are_kept() {
+        join(OLD.withMoreStores(200), "old");
+        join(OLD, "new");
+
+        assertThat(deployments.find(AppVersion.APPLICATION).orElseThrow().consequences())
+                .hasSize(100);
+    }
+
+    @Test
+    void a_member_continues_to_wait_while_there_is_no_memory_for_its_join() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        leave("old");
+
+        assertThat(heap.tryAcquire(heap.capacity())).isTrue();
+        assertThat(beat("new").memberEpoch()).isEqualTo(ChangedTopologyHandler.WAITING_EPOCH);
+        heap.release(heap.capacity());
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_member_does_not_wait_if_its_join_would_use_most_of_the_memory() {
+        join(OLD, "old");
+        StreamsGroupHeartbeatRequestData join = OLD.join("new");
+        join.topology().subtopologies().get(0).setSourceTopics(Collections.nCopies(50_000, "a"));
+
+        assertThat(send(join).errorMessage()).isEqualTo(coordinator.rejection);
+    }
+
+    @Test
+    void topics_are_compared_if_the_descriptions_need_too_much_memory() {
+        join(OLD, "old");
+        send(WITH_RETURNS.join("new"));
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
+                .<StreamsGroupTopologyDescriptionUpdateResponseData>send(
+                        WITH_RETURNS.withMoreStores(5_000).description("new"), 0)
+                .join();
+        assertThat(response.errorMessage()).contains("too little memory to compare");
+
+        leave("old");
+        now += Duration.ofSeconds(20).toNanos();
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_comparison_that_fails_with_each_heartbeat_does_not_flood_the_log() {
+        join(OLD, "old");
+        coordinator.metadataError = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+
+        try (LogLines log = new LogLines(ChangedTopologyHandler.class)) {
+            for (int i = 0; i < 50; i++) {
+                assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorCode()).isZero();
+            }
+            assertThat(log.warnings()).hasSizeBetween(1, 5);
+        }
     }
 
     @Test
