@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -82,23 +80,23 @@ class CurrentTopologyIT {
             RawMember old = RawMember.of(client, group, "old");
             old.join(Brisk.INPUT);
             assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             deleteDirectly(old);
 
             RawMember recreated = RawMember.older(direct, group, "new");
             assertThat(recreated.join(Brisk.OTHER_INPUT).errorCode()).isZero();
             if (describedFirst) {
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             }
             RawMember throughProxy = recreated.over(client);
             boolean requestedImmediately = throughProxy.beat().topologyDescriptionRequired();
-            DescribedGroup described = describe(client, group);
+            DescribedGroup described = client.describeGroup(group);
 
             assertThat(described.topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(requestedImmediately || throughProxy.beat().topologyDescriptionRequired())
                     .isTrue();
             assertThat(throughProxy.push(Brisk.OTHER_INPUT).errorCode()).isZero();
-            DescribedGroup after = describe(client, group);
+            DescribedGroup after = client.describeGroup(group);
             assertThat(after.topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             assertThat(after.topologyDescription().toString())
                     .contains(Brisk.OTHER_INPUT)
@@ -122,7 +120,7 @@ class CurrentTopologyIT {
                 RawMember old = RawMember.of(client, group, "old");
                 old.join(Brisk.INPUT);
                 assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
                 deleteDirectly(old);
             }
             if (proxyRestarts) {
@@ -132,12 +130,12 @@ class CurrentTopologyIT {
                 RawMember first =
                         olderClient ? RawMember.older(client, group, "first") : RawMember.of(client, group, "first");
                 assertThat(first.join(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
 
                 RawMember newer = RawMember.of(client, group, "newer");
                 newer.join(Brisk.INPUT);
                 assertThat(newer.push(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             }
         }
     }
@@ -154,7 +152,7 @@ class CurrentTopologyIT {
             RawMember old = RawMember.of(toOne, group, "old");
             old.join(Brisk.INPUT);
             assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-            Awaitility.await().until(() -> describe(toOther, group).topologyDescriptionStatus() == AVAILABLE);
+            Awaitility.await().until(() -> toOther.describeGroup(group).topologyDescriptionStatus() == AVAILABLE);
             deleteDirectly(old);
 
             assertThat(RawMember.older(toOther, group, "first")
@@ -162,8 +160,8 @@ class CurrentTopologyIT {
                             .errorCode())
                     .isZero();
 
-            assertThat(describe(toOther, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            Awaitility.await().until(() -> describe(toOne, group).topologyDescriptionStatus() == NOT_STORED);
+            assertThat(toOther.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+            Awaitility.await().until(() -> toOne.describeGroup(group).topologyDescriptionStatus() == NOT_STORED);
         }
     }
 
@@ -186,9 +184,9 @@ class CurrentTopologyIT {
 
             assertThat(recreated.join(Brisk.OTHER_INPUT).topologyDescriptionRequired())
                     .isTrue();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(recreated.push(Brisk.OTHER_INPUT).errorCode()).isZero();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }
 
@@ -201,8 +199,8 @@ class CurrentTopologyIT {
             RawMember member = RawMember.of(toFirst, "of-two-proxies", "member");
             member.join(Brisk.INPUT);
             member.over(toSecond).beat();
-            describe(toSecond, "of-two-proxies");
-            describe(toFirst, "of-two-proxies");
+            toSecond.describeGroup("of-two-proxies");
+            toFirst.describeGroup("of-two-proxies");
 
             assertThat(List.of(id(first, "requires"), id(first, "get"), id(second, "requires"), id(second, "get")))
                     .containsOnly(id(first, "requires"));
@@ -222,16 +220,5 @@ class CurrentTopologyIT {
                             .all()
                             .get(10, TimeUnit.SECONDS));
         }
-    }
-
-    private static DescribedGroup describe(RawClient client, String group) throws Exception {
-        return client.call(
-                        new StreamsGroupDescribeRequestData()
-                                .setGroupIds(List.of(group))
-                                .setIncludeTopologyDescription(true),
-                        1)
-                .as(StreamsGroupDescribeResponseData.class)
-                .groups()
-                .get(0);
     }
 }

@@ -17,9 +17,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,7 +107,7 @@ class NativeModeIT {
             member.join(Brisk.INPUT);
             assertThat(status(client, group)).isEqualTo(AVAILABLE);
             assertThat(member.push(Brisk.INPUT, Brisk.OTHER_INPUT).errorCode()).isZero();
-            assertThat(described(client, group)).isEqualTo(described(atBroker, group));
+            assertThat(client.describeGroup(group)).isEqualTo(atBroker.describeGroup(group));
             member.leave();
 
             deleteThrough(client, group);
@@ -129,17 +126,6 @@ class NativeModeIT {
     }
 
     private static byte status(RawClient client, String group) throws Exception {
-        return described(client, group).topologyDescriptionStatus();
-    }
-
-    private static DescribedGroup described(RawClient client, String group) throws Exception {
-        return client.call(
-                        new StreamsGroupDescribeRequestData()
-                                .setGroupIds(List.of(group))
-                                .setIncludeTopologyDescription(true),
-                        1)
-                .as(StreamsGroupDescribeResponseData.class)
-                .groups()
-                .get(0);
+        return client.describeGroup(group).topologyDescriptionStatus();
     }
 }

@@ -1,8 +1,8 @@
 package dev.topoxy.it;
 
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.store.FileTopologyStore;
@@ -24,9 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
@@ -93,20 +90,11 @@ class AdminMemoryIT {
     }
 
     private static void store(Path directory) throws Exception {
-        RequestContext context = new RequestContext(
-                "main",
-                SecurityProtocol.PLAINTEXT,
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id,
-                0,
-                "client",
-                1);
         try (FileTopologyStore store = new FileTopologyStore(HeapShare.of(HeapOwner.STORE))) {
             store.configure(Map.of(FileTopologyStore.DIRECTORY, directory.toString()));
             for (int group = 0; group < GROUPS; group++) {
                 for (int version = 0; version < (group == 0 ? 2 : 1); version++) {
-                    store.setTopology(context, "large-" + group, new Uuid(1, 10 * group + version), large(version))
+                    store.setTopology(ANONYMOUS_PUSH, "large-" + group, new Uuid(1, 10 * group + version), large(version))
                             .get();
                 }
             }

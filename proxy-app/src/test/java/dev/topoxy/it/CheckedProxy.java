@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** A proxy process with strict leak detection. Closing it fails the test if it has logged an error or a leak. */
 final class CheckedProxy implements ProxyUnderTest {
@@ -84,19 +83,7 @@ final class CheckedProxy implements ProxyUnderTest {
 
     /** Returns the number of open sockets in any state, including listeners. */
     long sockets() throws IOException {
-        Path descriptors = Path.of("/proc", Long.toString(process.jvm().pid()), "fd");
-        try (Stream<Path> open = Files.list(descriptors)) {
-            return open.filter(CheckedProxy::isSocket).count();
-        }
-    }
-
-    private static boolean isSocket(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
-        } catch (IOException e) {
-            // The socket was closed in the meantime.
-            return false;
-        }
+        return OpenSockets.count(process.jvm().pid());
     }
 
     /** Sends SIGTERM and returns at once. */

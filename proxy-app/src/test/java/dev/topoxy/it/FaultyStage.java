@@ -27,8 +27,6 @@ import dev.topoxy.testkit.ProxyProcess;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +80,7 @@ final class FaultyStage implements AutoCloseable {
         nodePort = nodePort(port, cluster.broker());
         leaks.start();
         leakLogger().addAppender(leaks);
-        socketsBefore = sockets();
+        socketsBefore = OpenSockets.countInThisJvm();
         timersBefore = LiveObjects.count().of(TIMER);
     }
 
@@ -143,7 +141,7 @@ final class FaultyStage implements AutoCloseable {
             assertThat(server.sessionCount()).as("sessions").isZero();
             assertThat(bufferBytes()).as("bytes in buffers").isZero();
             assertThat(connections()).as("connections").isZero();
-            assertThat(sockets()).as("sockets").isLessThanOrEqualTo(socketsBefore);
+            assertThat(OpenSockets.countInThisJvm()).as("sockets").isLessThanOrEqualTo(socketsBefore);
         });
         Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             LiveObjects now = LiveObjects.count();
@@ -161,21 +159,6 @@ final class FaultyStage implements AutoCloseable {
                 .flatMap(List::stream)
                 .mapToInt(FaultyLink::connections)
                 .sum();
-    }
-
-    private static long sockets() throws IOException {
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-            return descriptors.filter(FaultyStage::isSocket).count();
-        }
-    }
-
-    private static boolean isSocket(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
-        } catch (IOException e) {
-            // The socket was closed in the meantime.
-            return false;
-        }
     }
 
     @Override

@@ -8,8 +8,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -115,15 +113,7 @@ final class RawMember implements AutoCloseable {
 
     /** Describes the group through the proxy of this member. */
     DescribedGroup described() throws IOException {
-        return coordinator
-                .call(
-                        new StreamsGroupDescribeRequestData()
-                                .setGroupIds(List.of(group))
-                                .setIncludeTopologyDescription(true),
-                        1)
-                .as(StreamsGroupDescribeResponseData.class)
-                .groups()
-                .get(0);
+        return coordinator.describeGroup(group);
     }
 
     /** Returns the name of the source in the description, or an empty string if there is no description. */

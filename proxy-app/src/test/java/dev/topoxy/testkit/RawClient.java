@@ -20,6 +20,9 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -188,6 +191,18 @@ public final class RawClient implements AutoCloseable {
         return call(
                 new ApiVersionsRequestData().setClientSoftwareName("raw-client").setClientSoftwareVersion("1"),
                 version);
+    }
+
+    /** Describes a streams group, including its topology description. */
+    public DescribedGroup describeGroup(String group) throws IOException {
+        return call(
+                        new StreamsGroupDescribeRequestData()
+                                .setGroupIds(List.of(group))
+                                .setIncludeTopologyDescription(true),
+                        1)
+                .as(StreamsGroupDescribeResponseData.class)
+                .groups()
+                .get(0);
     }
 
     /** Logs in with SASL/PLAIN. The response has the broker's error code. */

@@ -1,5 +1,6 @@
 package dev.topoxy.app.admin;
 
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.application.Applications;
@@ -9,7 +10,6 @@ import dev.topoxy.app.groups.GroupCatalog;
 import dev.topoxy.app.groups.TopologySummaryCache;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.fleet.Fleet;
@@ -18,7 +18,6 @@ import dev.topoxy.filters.store.MemoryTopologyStore;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +29,6 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,18 +51,9 @@ class DocumentedCallsTest {
     private static MemoryTopologyStore store() throws Exception {
         MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.of(HeapOwner.STORE));
         store.configure(Map.of());
-        RequestContext context = new RequestContext(
-                "main",
-                SecurityProtocol.PLAINTEXT,
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id,
-                0,
-                "client",
-                1);
         for (int version = 1; version <= 3; version++) {
             store.setTopology(
-                            context,
+                            ANONYMOUS_PUSH,
                             version == 3 ? "orders-next" : "orders-demo",
                             new Uuid(1, version),
                             Described.small("orders", "count", "store-" + version, "totals"))

@@ -1,5 +1,6 @@
 package dev.topoxy.app.admin;
 
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,6 @@ import dev.topoxy.app.groups.Described;
 import dev.topoxy.app.groups.GroupCatalog;
 import dev.topoxy.app.groups.TopologySummaryCache;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.deploy.Deployment;
@@ -31,7 +31,6 @@ import dev.topoxy.filters.store.TopologyHistory;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.Topologies;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -54,9 +53,6 @@ import java.util.stream.StreamSupport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
@@ -115,19 +111,7 @@ class GroupApiTest {
     }
 
     private void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
-        store.setTopology(context(), group, id, description).get();
-    }
-
-    private static RequestContext context() {
-        return new RequestContext(
-                "main",
-                SecurityProtocol.PLAINTEXT,
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id,
-                0,
-                "client",
-                1);
+        store.setTopology(ANONYMOUS_PUSH, group, id, description).get();
     }
 
     private void pushOrders() throws Exception {
@@ -314,7 +298,7 @@ class GroupApiTest {
                 Optional.empty(),
                 List.of(),
                 Optional.of(DescriptionVersion.pushed(
-                        context(), Uuid.ZERO_UUID, Described.small("in", "p", "renamed", "out"), Instant.EPOCH))));
+                        ANONYMOUS_PUSH, Uuid.ZERO_UUID, Described.small("in", "p", "renamed", "out"), Instant.EPOCH))));
         JsonNode drawing = json(groupPath("g") + "/drawing/diff?to=2");
         assertThat(drawing.get("shapes").findValuesAsText("change")).contains("added", "removed");
         assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("LOSS: ", "renamed");

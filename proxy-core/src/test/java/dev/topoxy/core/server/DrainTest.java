@@ -1,11 +1,13 @@
 package dev.topoxy.core.server;
 
+import static dev.topoxy.core.support.RelayAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.FullBacklog;
 import dev.topoxy.core.support.LogCapture;
@@ -30,10 +32,6 @@ class DrainTest {
     private static final int API = Frames.UNKNOWN_API;
     private static final Duration NEVER = Duration.ofHours(1);
 
-    private static byte[] echo(Request request) {
-        return Frames.opaqueResponse(request.correlationId(), request.frame().length);
-    }
-
     private static CompletableFuture<Void> drain(TestProxy proxy, Duration delay, Duration deadline) {
         return CompletableFuture.runAsync(() -> {
             try {
@@ -57,14 +55,9 @@ class DrainTest {
         assertThat(client.socket().getInputStream().read()).isEqualTo(-1);
     }
 
-    private static void assertServes(Wire client, int correlationId) throws IOException {
-        client.send(Frames.opaqueRequest(API, 0, correlationId, 1));
-        assertThat(Frames.correlationId(client.read())).isEqualTo(correlationId);
-    }
-
     @Test
     void idle_connections_are_closed_gracefully_and_new_ones_are_rejected() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(DrainTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             List<Wire> clients = new ArrayList<>();
             for (int i = 0; i < 120; i++) {
@@ -89,7 +82,7 @@ class DrainTest {
             Request request = new Request(c.read());
             received.countDown();
             response.await();
-            c.send(echo(request));
+            c.send(BrokerResponses.echo(request));
             c.ended();
         });
     }
@@ -187,7 +180,7 @@ class DrainTest {
                     for (Optional<byte[]> next = c.next(); next.isPresent(); next = c.next()) {
                         frames++;
                         if (new Request(next.get()).apiKey() == API) {
-                            c.send(echo(new Request(next.get())));
+                            c.send(BrokerResponses.echo(new Request(next.get())));
                         }
                     }
                     counted.complete(frames);
@@ -255,7 +248,7 @@ class DrainTest {
     @Test
     void clients_can_still_connect_during_the_shutdown_delay() throws Exception {
         try (LogCapture log = LogCapture.of(Drain.class);
-                ScriptedBroker broker = ScriptedBroker.answering(DrainTest::echo);
+                ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             CompletableFuture<Void> drain = drain(proxy, Duration.ofSeconds(2), NEVER);
             await().until(() -> !log.lines().isEmpty());

@@ -1,5 +1,6 @@
 package dev.topoxy.core.server;
 
+import static dev.topoxy.core.support.RelayAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -42,11 +43,6 @@ class LimitsTest {
 
     private static ClientLimits connections(int max, int perIp) {
         return new ClientLimits(TestProxy.MAX_REQUEST_BYTES, max, perIp, BUDGET, 1000, LONG, Duration.ZERO);
-    }
-
-    private static void assertServes(Wire client, int correlationId) throws IOException {
-        client.send(Frames.opaqueRequest(API, 0, correlationId, 1));
-        assertThat(Frames.correlationId(client.read())).isEqualTo(correlationId);
     }
 
     private static Wire from(String address, int port) throws IOException {

@@ -1,5 +1,6 @@
 package dev.topoxy.core.server;
 
+import static dev.topoxy.core.support.RelayAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -38,11 +39,6 @@ class ProxyServerTest {
 
     private static ScriptedBroker echoing() throws Exception {
         return ScriptedBroker.answering(request -> Frames.opaqueResponse(request.correlationId(), 5));
-    }
-
-    private static void assertServes(Wire client, int correlationId) throws Exception {
-        client.send(Frames.opaqueRequest(API, 0, correlationId, 1));
-        assertThat(Frames.correlationId(client.read())).isEqualTo(correlationId);
     }
 
     @Test

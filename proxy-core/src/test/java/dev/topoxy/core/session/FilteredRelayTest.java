@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -92,13 +93,6 @@ class FilteredRelayTest {
 
     private static short errorOf(byte[] frame) {
         return Frames.readResponse(new HeartbeatResponseData(), VERSION, frame).errorCode();
-    }
-
-    private static void assertNothingLeft(TestProxy proxy, ScriptedBroker broker) {
-        await().untilAsserted(() -> {
-            assertThat(proxy.server().sessionCount()).isZero();
-            assertThat(broker.open()).isZero();
-        });
     }
 
     @Test

@@ -9,8 +9,8 @@ import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
 import dev.topoxy.core.support.ScriptedBroker;
 import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
@@ -100,13 +100,9 @@ class RelayListenerTest {
         return TestProxy.of(List.of(broker.address()), connection -> List.of(filters), recorder);
     }
 
-    private static byte[] echo(Request request) {
-        return Frames.opaqueResponse(request.correlationId(), request.frame().length);
-    }
-
     @Test
     void events_are_reported_from_the_beginning_to_the_end_of_a_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayListenerTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker)) {
             byte[] request = Frames.opaqueRequest(API, 7, 1, 200_000);
             byte[] response;
@@ -140,7 +136,7 @@ class RelayListenerTest {
 
     @Test
     void bytes_of_incomplete_requests_are_counted() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayListenerTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker)) {
             try (Wire client = proxy.connect()) {
                 client.send(new byte[] {0, 0, 1});
@@ -153,7 +149,7 @@ class RelayListenerTest {
     @Test
     void no_response_is_reported_for_a_request_without_one() throws Exception {
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> request.apiKey() == API ? echo(request) : null);
+                        ScriptedBroker.answering(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(
@@ -171,7 +167,7 @@ class RelayListenerTest {
                 new TestFilter<>(ApiKeys.HEARTBEAT, (request, call) -> {
                     throw new IllegalStateException("broken");
                 });
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayListenerTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker, broken);
                 Wire client = proxy.connect()) {
             client.send(Frames.request(

@@ -1,8 +1,10 @@
 package dev.topoxy.core.session;
 
+import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.LogCapture;
 import dev.topoxy.core.support.MemoryPeak;
@@ -25,25 +27,13 @@ class RelayTest {
 
     private static final int API = Frames.UNKNOWN_API;
 
-    private static byte[] echo(Request request) {
-        return Frames.opaqueResponse(request.correlationId(), request.frame().length);
-    }
-
     private static byte[] produce(int correlationId, short acks) {
         return Frames.request(9, correlationId, new ProduceRequestData().setAcks(acks));
     }
 
-    /** Checks that all sessions and broker connections have ended. */
-    private static void assertNothingLeft(TestProxy proxy, ScriptedBroker broker) {
-        await().untilAsserted(() -> {
-            assertThat(proxy.server().sessionCount()).isZero();
-            assertThat(broker.open()).isZero();
-        });
-    }
-
     @Test
     void requests_and_responses_of_an_unknown_api_are_forwarded_unchanged() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             try (Wire client = proxy.connect()) {
                 for (int size : new int[] {0, 1, 100, 70_000, 3_000_000}) {
@@ -75,7 +65,7 @@ class RelayTest {
     @Test
     void produce_requests_without_acks_do_not_delay_other_responses() throws Exception {
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> request.apiKey() == API ? echo(request) : null);
+                        ScriptedBroker.answering(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(
@@ -163,7 +153,7 @@ class RelayTest {
 
     @Test
     void clients_that_disconnect_immediately_leave_no_connections() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int i = 0; i < 300; i++) {
                 Wire client = proxy.connect();
@@ -186,7 +176,7 @@ class RelayTest {
                     Request first = new Request(c.read());
                     assertThat(c.ended()).isTrue();
                     ended.countDown();
-                    c.send(echo(first));
+                    c.send(BrokerResponses.echo(first));
                 });
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
@@ -201,7 +191,7 @@ class RelayTest {
     @Test
     void the_client_receives_a_complete_large_response_before_the_close_of_the_broker() throws Exception {
         int size = 4_000_000;
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> c.send(echo(new Request(c.read()))));
+        try (ScriptedBroker broker = ScriptedBroker.playing(c -> c.send(BrokerResponses.echo(new Request(c.read()))));
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, size));
@@ -273,7 +263,7 @@ class RelayTest {
     @Test
     void an_invalid_frame_size_closes_the_connection_and_is_logged() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(RelayTest::echo);
+                ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int size : new int[] {-1, 0, 7, TestProxy.MAX_REQUEST_BYTES + 1, Integer.MAX_VALUE}) {
                 byte[] frame = Frames.opaqueRequest(API, 0, 1, 100);
@@ -290,7 +280,7 @@ class RelayTest {
 
     @Test
     void a_request_is_rejected_if_the_addresses_in_its_response_could_not_be_rewritten() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(RelayTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int version : new int[] {-1, 14, 99}) {
                 try (Wire client = proxy.connect()) {

@@ -32,4 +32,9 @@ public final class BrokerResponses {
                         .setPort(address.port())));
         return Frames.response(12, request.correlationId(), metadata);
     }
+
+    /** Responds with a body that is as long as the request. */
+    public static byte[] echo(Request request) {
+        return Frames.opaqueResponse(request.correlationId(), request.frame().length);
+    }
 }
