@@ -18,7 +18,6 @@ public final class KafkaTools {
     public static final String PRODUCER_PERFORMANCE = "org.apache.kafka.tools.ProducerPerformance";
     public static final String CONSUMER_PERFORMANCE = "org.apache.kafka.tools.ConsumerPerformance";
     public static final String VERIFIABLE_PRODUCER = "org.apache.kafka.tools.VerifiableProducer";
-    public static final String VERIFIABLE_CONSUMER = "org.apache.kafka.tools.VerifiableConsumer";
     public static final String API_VERSIONS = "org.apache.kafka.tools.BrokerApiVersionsCommand";
 
     private static final List<String> SMALL_AND_QUICK =
@@ -60,19 +59,6 @@ public final class KafkaTools {
             throw new UncheckedIOException(e);
         } finally {
             Cleanup.delete(directory);
-        }
-    }
-
-    /** Writes a file for {@code java @file}, with which you can run a tool by hand without installing Kafka. */
-    public Path argumentFile(String mainClass) {
-        Path file = Workspace.target("kafka").resolve(mainClass.substring(mainClass.lastIndexOf('.') + 1) + ".args");
-        String config = "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties");
-        try {
-            return Files.writeString(
-                    file,
-                    "\"" + config + "\"\n-cp \"" + KafkaArtifacts.brokerClassPath(version) + "\"\n" + mainClass + "\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
