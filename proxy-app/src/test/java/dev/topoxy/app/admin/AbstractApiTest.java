@@ -1,0 +1,123 @@
+package dev.topoxy.app.admin;
+
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.app.application.Applications;
+import dev.topoxy.app.application.ReportedMetrics;
+import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.groups.Described;
+import dev.topoxy.app.groups.GroupCatalog;
+import dev.topoxy.app.groups.TopologySummaryCache;
+import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.store.MemoryTopologyStore;
+import dev.topoxy.filters.store.TopologyHistory;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.Topologies;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Starts an admin server with the API of one cluster, {@code main}, which has a memory store. */
+abstract class AbstractApiTest {
+
+    static final String HOSTILE = "../<img src=x onerror=alert(1)>/\u202e\ud83d\ude00 %2F?#";
+    static final ObjectMapper MAPPER = new ObjectMapper();
+
+    final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
+    final HttpClient http = HttpClient.newHttpClient();
+    private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.of(HeapOwner.STORE));
+    final GroupRegistry registry = new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
+    Optional<AdminServer> server = Optional.empty();
+    volatile Optional<Deployment> deployment = Optional.empty();
+
+    @BeforeEach
+    void start() throws IOException {
+        store.configure(Map.of());
+        serve(store);
+    }
+
+    void serve(TopologyHistory history) throws IOException {
+        GroupCatalog catalogue = new GroupCatalog(
+                "main",
+                registry,
+                Optional.of(history),
+                name -> deployment,
+                new TopologySummaryCache(AdminPorts.share()),
+                InstantSource.system());
+        List<Route> routes = new ArrayList<>(GroupApi.all(List.of(catalogue), new Drawings()));
+        routes.addAll(ApplicationApi.routes(List.of(new Applications(
+                catalogue, Fleet.of(registry), new ReportedMetrics("orders"), () -> ReportedMetrics.NOW))));
+        routes.addAll(LogApi.routes());
+        routes.addAll(PageFiles.routes(() -> {}));
+        routes.addAll(new Health().routes());
+        AdminConfig config = new AdminConfig(
+                Optional.of(listen), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
+        server = Optional.of(AdminServer.start(config, AdminPorts.plain(listen), AdminPorts.share(), routes));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        server.ifPresent(AdminServer::close);
+        store.close();
+    }
+
+    void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
+        store.setTopology(ANONYMOUS_PUSH, group, id, description).get();
+    }
+
+    void pushOrders() throws Exception {
+        push(
+                "orders",
+                new Uuid(1, 1),
+                Described.pushed(
+                        Topologies.orders(Topologies.Topics.withPrefix("p-")).describe()));
+    }
+
+    HttpResponse<String> get(String path) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + listen + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    JsonNode json(String path) throws Exception {
+        HttpResponse<String> response = get(path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return MAPPER.readTree(response.body());
+    }
+
+    static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    static List<String> texts(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false)
+                .map(JsonNode::textValue)
+                .toList();
+    }
+
+    static String groupPath(String group) {
+        return "/api/v1/clusters/main/groups/" + encoded(group);
+    }
+}
