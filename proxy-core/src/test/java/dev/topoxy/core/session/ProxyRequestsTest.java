@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
 import dev.topoxy.core.support.ScriptedBroker;
 import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
@@ -21,22 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests that the proxy sends on the broker connection of a client. */
-class ProxyRequestsTest {
-
-    private static final int VERSION = 4;
-
-    private static byte[] heartbeat(int correlationId) {
-        return Frames.request(
-                VERSION,
-                correlationId,
-                new HeartbeatRequestData().setGroupId("g").setMemberId("m"));
-    }
-
-    private static byte[] respond(Request request) {
-        return request.apiKey() == ApiKeys.LIST_GROUPS.id
-                ? Frames.response(4, request.correlationId(), new ListGroupsResponseData().setThrottleTimeMs(1331))
-                : Frames.opaqueResponse(request.correlationId(), 10);
-    }
+class ProxyRequestsTest extends AbstractFilteredRelayTest {
 
     private static CompletableFuture<ListGroupsResponseData> listGroups(Call call) {
         return call.sendToBroker(new ListGroupsRequestData(), (short) 4);
@@ -56,7 +40,7 @@ class ProxyRequestsTest {
     @Test
     void clients_can_use_the_same_correlation_ids_as_the_proxy() throws Exception {
         int own = BrokerConnection.FIRST_CORRELATION_ID;
-        try (ScriptedBroker broker = ScriptedBroker.answering(ProxyRequestsTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = querying(broker, ProxyRequestsTest::listGroups);
                 Wire client = proxy.connect()) {
             for (int id : new int[] {own, own + 1, own, Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 0, 0, own + 3}) {
@@ -73,7 +57,7 @@ class ProxyRequestsTest {
 
     @Test
     void a_filter_that_blocks_the_event_loop_fails_immediately() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(ProxyRequestsTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = querying(
                         broker,
                         call -> CompletableFuture.completedFuture(

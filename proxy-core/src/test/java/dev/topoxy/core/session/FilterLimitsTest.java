@@ -1,0 +1,193 @@
+package dev.topoxy.core.session;
+
+import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.DirectMemory;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.support.Frames;
+import dev.topoxy.core.support.Request;
+import dev.topoxy.core.support.ScriptedBroker;
+import dev.topoxy.core.support.TestFilter;
+import dev.topoxy.core.support.TestProxy;
+import dev.topoxy.core.support.Wire;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Tests the size and memory limits for requests and responses that a filter handles. */
+class FilterLimitsTest extends AbstractFilteredRelayTest {
+
+    @Test
+    void responses_queued_behind_a_filter_are_limited_by_the_total_buffer_memory() throws Exception {
+        CountDownLatch relayed = new CountDownLatch(1);
+        CountDownLatch queried = new CountDownLatch(1);
+        List<ByteBuf> taken = new ArrayList<>();
+        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+                    Request passing = new Request(c.read());
+                    relayed.countDown();
+                    assertThat(new Request(c.read()).apiKey()).isEqualTo(ApiKeys.LIST_GROUPS.id);
+                    queried.countDown();
+                    c.send(Frames.opaqueResponse(passing.correlationId(), 3_000_000));
+                    c.ended();
+                });
+                TestProxy proxy = TestProxy.of(broker, slow());
+                Wire client = proxy.connect()) {
+            DirectMemory memory = proxy.server().directMemory();
+            while (memory.used() < memory.total() / 5 * 4) {
+                taken.add(PooledByteBufAllocator.DEFAULT.directBuffer(4 << 20));
+            }
+            client.send(heartbeat(1), opaque(2));
+            Call call = slowCall.join();
+            relayed.await();
+            call.connection().eventLoop().execute(() -> queryBroker(call).thenAccept(slowResponse::complete));
+            queried.await();
+            assertThat(client.ended()).isTrue();
+        } finally {
+            taken.forEach(ByteBuf::release);
+        }
+    }
+
+    @Test
+    void a_filter_can_respond_to_a_request_above_its_size_limit() throws Exception {
+        byte[] large = Frames.request(
+                VERSION,
+                1,
+                new HeartbeatRequestData().setGroupId("x".repeat(20_000)).setMemberId("m"));
+        TestFilter<HeartbeatRequestData, HeartbeatResponseData> limited = heartbeats(
+                        (request, call) -> queryBroker(call))
+                .limited(1000, (request, call) -> {
+                    assertThat(request.frameBytes()).isEqualTo(large.length - 4);
+                    assertThat(request.bodyStart().remaining()).isLessThanOrEqualTo(1000);
+                    return CompletableFuture.completedFuture(
+                            new HeartbeatResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
+                });
+        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+                TestProxy proxy = TestProxy.of(broker, limited);
+                Wire client = proxy.connect()) {
+            client.send(large, opaque(2));
+            assertThat(errorOf(client.read())).isEqualTo(Errors.INVALID_REQUEST.code());
+            assertThat(Frames.correlationId(client.read())).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void a_request_above_the_size_limit_of_a_filter_gets_an_error_response() throws Exception {
+        byte[] large = Frames.request(
+                VERSION,
+                1,
+                new HeartbeatRequestData().setGroupId("x".repeat(20_000)).setMemberId("m"));
+        TestFilter<HeartbeatRequestData, HeartbeatResponseData> limited =
+                heartbeats((request, call) -> queryBroker(call)).limited(1000);
+        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+                TestProxy proxy = TestProxy.of(broker, limited);
+                Wire client = proxy.connect()) {
+            client.send(large, opaque(2));
+            assertThat(errorOf(client.read())).isEqualTo(Errors.INVALID_REQUEST.code());
+            assertThat(Frames.correlationId(client.read())).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void a_request_that_waits_for_heap_does_not_delay_small_ones_and_is_dropped_with_its_connection() throws Exception {
+        String costly = "\1".repeat(30_000);
+        byte[] large = Frames.request(
+                VERSION,
+                1,
+                new HeartbeatRequestData()
+                        .setGroupId(costly)
+                        .setMemberId(costly)
+                        .setGroupInstanceId(costly));
+        AtomicInteger served = new AtomicInteger();
+        DecodeBudget budget = DecodeBudget.ofJvm();
+        Deque<Wire> clients = new ArrayDeque<>();
+        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+                TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> {
+                    served.incrementAndGet();
+                    return request.groupId().equals(costly)
+                            ? slowResponse
+                            : CompletableFuture.completedFuture(new HeartbeatResponseData());
+                }))) {
+            while (budget.waiting() == 0) {
+                clients.push(proxy.connect().send(large));
+                await().until(() -> served.get() + budget.waiting() == clients.size());
+            }
+            try (Wire other = proxy.connect()) {
+                assertThat(errorOf(other.send(heartbeat(1)).read())).isZero();
+            }
+            clients.pop().close();
+            await().until(() -> budget.waiting() == 0);
+            slowResponse.complete(new HeartbeatResponseData());
+            for (Wire client : clients) {
+                assertThat(errorOf(client.read())).isZero();
+                client.close();
+            }
+            assertNothingLeft(proxy, broker);
+        }
+    }
+
+    @Test
+    void a_response_too_large_for_a_filter_is_discarded_with_a_retriable_error() throws Exception {
+        HeapShare share = HeapShare.of(HeapOwner.RESPONSES);
+        byte[] large = Frames.opaqueResponse(0, (int) share.capacity());
+        long before = share.used();
+        try (ScriptedBroker broker = ScriptedBroker.answering(request -> {
+                    if (request.apiKey() != ApiKeys.LIST_GROUPS.id) {
+                        return respond(request);
+                    }
+                    ByteBuffer.wrap(large).putInt(Integer.BYTES, request.correlationId());
+                    return large;
+                });
+                TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> queryBroker(call)));
+                Wire client = proxy.connect()) {
+            client.send(heartbeat(1), opaque(2));
+            assertThat(errorOf(client.read())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+            assertThat(Frames.correlationId(client.read())).isEqualTo(2);
+            assertThat(share.used()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void the_response_to_a_batch_must_leave_memory_for_the_data_that_the_filter_adds() throws Exception {
+        long halfOfShare = HeapShare.of(HeapOwner.RESPONSES).capacity() / 2;
+        ListedGroup group = new ListedGroup().setGroupId("x".repeat(30_000));
+        ListGroupsResponseData large = new ListGroupsResponseData()
+                .setThrottleTimeMs(1331)
+                .setGroups(Collections.nCopies((int) (halfOfShare / 4 / 30_000), group));
+        try (ScriptedBroker broker = ScriptedBroker.answering(request -> request.apiKey() == ApiKeys.LIST_GROUPS.id
+                        ? Frames.response(4, request.correlationId(), large)
+                        : respond(request));
+                TestProxy proxy = TestProxy.of(
+                        broker,
+                        heartbeats((request, call) -> call.<ListGroupsResponseData>sendBatchToBroker(
+                                        new ListGroupsRequestData(), (short) 4)
+                                .thenApply(groups -> new HeartbeatResponseData())
+                                .exceptionallyCompose(tooLarge -> queryBroker(call))));
+                Wire client = proxy.connect()) {
+            client.send(heartbeat(1));
+            assertThat(Frames.readResponse(new HeartbeatResponseData(), VERSION, client.read())
+                            .throttleTimeMs())
+                    .isEqualTo(1331);
+        }
+    }
+}
