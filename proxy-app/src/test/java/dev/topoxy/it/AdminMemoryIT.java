@@ -11,6 +11,7 @@ import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -192,7 +193,7 @@ class AdminMemoryIT {
 
     private static boolean accepts(String address) throws InterruptedException {
         int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-        try (java.net.Socket socket = new java.net.Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException e) {
             Thread.sleep(5);

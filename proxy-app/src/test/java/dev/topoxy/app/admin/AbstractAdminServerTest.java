@@ -8,7 +8,9 @@ import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +37,7 @@ abstract class AbstractAdminServerTest {
     void start(Optional<String> token, AdminConfig.Open open) throws IOException {
         AdminConfig config =
                 new AdminConfig(Optional.of(listen), Optional.empty(), token, open, List.of("proxy.example"));
-        List<Route> routes = new java.util.ArrayList<>(health.routes());
+        List<Route> routes = new ArrayList<>(health.routes());
         routes.add(Route.get(
                 "/echo/{text}",
                 AccessControl.Access.DATA,
@@ -95,8 +97,8 @@ abstract class AbstractAdminServerTest {
 
     static String header(String response, String name) {
         return response.lines()
-                .filter(line -> line.toLowerCase(java.util.Locale.ROOT)
-                        .startsWith(name.toLowerCase(java.util.Locale.ROOT) + ": "))
+                .filter(line -> line.toLowerCase(Locale.ROOT)
+                        .startsWith(name.toLowerCase(Locale.ROOT) + ": "))
                 .map(line -> line.substring(name.length() + 2))
                 .findFirst()
                 .orElse("");

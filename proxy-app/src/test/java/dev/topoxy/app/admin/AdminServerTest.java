@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,7 @@ class AdminServerTest extends AbstractAdminServerTest {
     @Test
     void a_port_in_use_is_reported_with_the_setting_and_a_fix() throws Exception {
         try (ServerSocket taken = new ServerSocket()) {
-            taken.bind(new java.net.InetSocketAddress(listen.host(), listen.port()));
+            taken.bind(new InetSocketAddress(listen.host(), listen.port()));
             assertThatThrownBy(this::start)
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll(

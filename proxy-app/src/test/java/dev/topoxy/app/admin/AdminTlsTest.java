@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ class AdminTlsTest {
     private void start(Optional<ServerTls> tls, Duration timeout) throws IOException {
         AdminConfig config = new AdminConfig(
                 Optional.of(listen), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
-        List<Route> routes = new java.util.ArrayList<>(new Health().routes());
+        List<Route> routes = new ArrayList<>(new Health().routes());
         routes.add(Route.get(
                 "/api/v1/clusters",
                 AccessControl.Access.DATA,

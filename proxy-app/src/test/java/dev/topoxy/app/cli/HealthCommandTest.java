@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,7 +79,7 @@ class HealthCommandTest {
     }
 
     private String health(String... more) throws CommandException {
-        List<String> arguments = new java.util.ArrayList<>(
+        List<String> arguments = new ArrayList<>(
                 List.of("--admin", "http://127.0.0.1:" + server.getAddress().getPort()));
         arguments.addAll(List.of(more));
         return new HealthCommand().run(arguments, Map.of());

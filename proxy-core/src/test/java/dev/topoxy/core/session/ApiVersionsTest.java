@@ -2,12 +2,14 @@ package dev.topoxy.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.ScriptedBroker;
 import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
 import dev.topoxy.core.support.Wire;
 import dev.topoxy.core.wire.ApiVersionRange;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -32,11 +34,11 @@ class ApiVersionsTest {
     private static TestFilter<?, ?> offering(ApiKeys api, int min, int max) {
         return new TestFilter<>(
                         api,
-                        (ApiMessage request, dev.topoxy.core.filter.Call call) -> new CompletableFuture<ApiMessage>())
+                        (ApiMessage request, Call call) -> new CompletableFuture<ApiMessage>())
                 .offering(broker -> max < 0 ? Optional.empty() : Optional.of(ApiVersionRange.of(min, max)));
     }
 
-    private static ScriptedBroker broker() throws java.io.IOException {
+    private static ScriptedBroker broker() throws IOException {
         return ScriptedBroker.answering(request -> {
             if (request.apiKey() != ApiKeys.API_VERSIONS.id) {
                 return Frames.opaqueResponse(request.correlationId(), 3);
@@ -73,7 +75,7 @@ class ApiVersionsTest {
     }
 
     private static ApiVersionsResponseData readResponse(Wire client, int version, int correlationId)
-            throws java.io.IOException {
+            throws IOException {
         byte[] frame = client.read();
         assertThat(Frames.correlationId(frame)).isEqualTo(correlationId);
         return Frames.readResponse(new ApiVersionsResponseData(), version, frame);

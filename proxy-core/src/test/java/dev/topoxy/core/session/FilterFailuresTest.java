@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -137,7 +138,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
                 Wire client = proxy.connect()) {
             client.send(heartbeat(1));
             assertThat(client.ended()).isTrue();
-            assertThat(cause.join()).hasRootCauseInstanceOf(org.apache.kafka.common.errors.DisconnectException.class);
+            assertThat(cause.join()).hasRootCauseInstanceOf(DisconnectException.class);
             assertNothingLeft(proxy, broker);
         }
     }

@@ -16,6 +16,8 @@ import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
 import dev.topoxy.core.support.TlsFixture;
 import dev.topoxy.core.support.Wire;
+import java.io.EOFException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -86,7 +88,7 @@ class LastResponsesTest {
                 assertThat(Frames.correlationId(next.get())).isEqualTo((int) count);
                 count++;
             }
-        } catch (java.io.EOFException e) {
+        } catch (EOFException e) {
             // The last response is incomplete.
         }
         return count;
@@ -161,7 +163,7 @@ class LastResponsesTest {
                         for (int id = 2; id < 2000; id++) {
                             client.send(Frames.opaqueRequest(API, 0, id, 1000));
                         }
-                    } catch (java.io.IOException e) {
+                    } catch (IOException e) {
                         // The connection was closed.
                     }
                 });

@@ -15,6 +15,7 @@ import dev.topoxy.core.support.ScriptedBroker;
 import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
 import dev.topoxy.core.support.Wire;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -203,7 +204,7 @@ class RelayListenerTest {
                 Thread sender = new Thread(() -> {
                     try {
                         client.send(Frames.opaqueRequest(API, 0, 1, 64 << 20));
-                    } catch (java.io.IOException e) {
+                    } catch (IOException e) {
                         // The connection is closed below, before most of the request has been sent.
                     }
                 });

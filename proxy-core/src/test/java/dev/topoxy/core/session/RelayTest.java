@@ -13,6 +13,8 @@ import dev.topoxy.core.support.ScriptedBroker;
 import dev.topoxy.core.support.TestProxy;
 import dev.topoxy.core.support.Wire;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -267,7 +269,7 @@ class RelayTest {
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int size : new int[] {-1, 0, 7, TestProxy.MAX_REQUEST_BYTES + 1, Integer.MAX_VALUE}) {
                 byte[] frame = Frames.opaqueRequest(API, 0, 1, 100);
-                java.nio.ByteBuffer.wrap(frame).putInt(size);
+                ByteBuffer.wrap(frame).putInt(size);
                 try (Wire client = proxy.connect()) {
                     client.send(frame);
                     assertThat(client.ended()).isTrue();
@@ -352,7 +354,7 @@ class RelayTest {
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 0));
             AtomicLong before = new AtomicLong(-1);
-            await().pollInterval(java.time.Duration.ofMillis(500))
+            await().pollInterval(Duration.ofMillis(500))
                     .until(() -> before.getAndSet(sent.get()) == sent.get() && sent.get() > 0);
             peak.sample();
             assertThat(sent.get()).isLessThan(60_000_000);
@@ -363,7 +365,7 @@ class RelayTest {
     }
 
     private static byte[] headOf(byte[] emptyFrame, int bodyBytes) {
-        java.nio.ByteBuffer.wrap(emptyFrame).putInt(emptyFrame.length - 4 + bodyBytes);
+        ByteBuffer.wrap(emptyFrame).putInt(emptyFrame.length - 4 + bodyBytes);
         return emptyFrame;
     }
 

@@ -3,6 +3,7 @@ package dev.topoxy.core.support;
 import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class ScriptedBroker implements AutoCloseable {
         if (receiveBuffer > 0) {
             server.setReceiveBufferSize(receiveBuffer);
         }
-        server.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         acceptor = start("scripted-broker", this::accept);
     }
 

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -172,7 +173,7 @@ class FrameDecoderTest {
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 4, 7})
     void a_size_that_is_too_small_for_a_header_is_rejected(int size) {
         byte[] frame = Frames.opaqueRequest(1, 2, 3, 0);
-        java.nio.ByteBuffer.wrap(frame).putInt(size);
+        ByteBuffer.wrap(frame).putInt(size);
         assertThatThrownBy(() -> channel.writeInbound(direct(frame, 0, frame.length)))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessage("frame size " + size + " is too small for a header of 8 bytes");
@@ -182,7 +183,7 @@ class FrameDecoderTest {
     @ValueSource(ints = {1001, Integer.MAX_VALUE})
     void a_size_above_the_limit_is_rejected_before_the_rest_of_the_header_arrives(int size) {
         byte[] frame = Frames.opaqueRequest(1, 2, 3, 0);
-        java.nio.ByteBuffer.wrap(frame).putInt(size);
+        ByteBuffer.wrap(frame).putInt(size);
         channel.writeInbound(direct(frame, 0, 3));
         assertThatThrownBy(() -> channel.writeInbound(direct(frame, 3, 5)))
                 .isInstanceOf(MalformedFrameException.class)
@@ -194,10 +195,10 @@ class FrameDecoderTest {
     void the_limit_can_be_the_largest_int() {
         EmbeddedChannel unlimited = new EmbeddedChannel(FrameDecoder.forRequests(Integer.MAX_VALUE, recorder));
         byte[] frame = Frames.opaqueRequest(1, 2, 3, 0);
-        java.nio.ByteBuffer.wrap(frame).putInt(Integer.MAX_VALUE);
+        ByteBuffer.wrap(frame).putInt(Integer.MAX_VALUE);
         assertThatThrownBy(() -> unlimited.writeInbound(direct(frame, 0, frame.length)))
                 .isInstanceOf(MalformedFrameException.class);
-        java.nio.ByteBuffer.wrap(frame).putInt(Integer.MAX_VALUE - 4);
+        ByteBuffer.wrap(frame).putInt(Integer.MAX_VALUE - 4);
         EmbeddedChannel another = new EmbeddedChannel(FrameDecoder.forRequests(Integer.MAX_VALUE, recorder));
         another.writeInbound(direct(frame, 0, frame.length));
         assertThat(recorder.started).isEqualTo(1);

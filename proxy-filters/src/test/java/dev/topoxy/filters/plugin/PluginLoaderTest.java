@@ -8,6 +8,7 @@ import dev.topoxy.filters.DescribeTopics;
 import dev.topoxy.filters.NativeMode;
 import dev.topoxy.filters.RefreshMode;
 import dev.topoxy.filters.TopologyDescriptionSettings;
+import dev.topoxy.filters.store.MemoryTopologyStore;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.PluginJar;
 import dev.topoxy.filters.testplugins.TestClient;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import org.apache.kafka.common.Uuid;
@@ -125,7 +128,7 @@ class PluginLoaderTest {
     private static String response(TopologyDescriptionService service) {
         try {
             return String.valueOf(service.getTopology(TestClient.ALICE, VERSION).join());
-        } catch (java.util.concurrent.CompletionException e) {
+        } catch (CompletionException e) {
             return String.valueOf(e.getCause() == null ? null : e.getCause().getMessage());
         }
     }
@@ -242,7 +245,7 @@ class PluginLoaderTest {
 
     @Test
     void a_plugin_on_the_class_path_is_found() throws Exception {
-        String name = dev.topoxy.filters.store.MemoryTopologyStore.class.getName();
+        String name = MemoryTopologyStore.class.getName();
         try (var service = PluginLoader.load("c", "", settings(name, Optional.empty()), PluginListener.NONE)) {
             assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                     .isTrue();
@@ -307,7 +310,7 @@ class PluginLoaderTest {
     void a_class_compiled_for_a_newer_java_version_is_reported() throws Exception {
         Path jar = jar("acme.ReleasedPlugin", RELEASED, "released.jar");
         byte[] bytes;
-        try (var file = new java.util.jar.JarFile(jar.toFile());
+        try (var file = new JarFile(jar.toFile());
                 var in = file.getInputStream(new ZipEntry("acme/ReleasedPlugin.class"))) {
             bytes = in.readAllBytes();
         }

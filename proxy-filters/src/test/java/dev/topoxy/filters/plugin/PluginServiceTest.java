@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.store.StoreFullException;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.LogLines;
 import dev.topoxy.filters.testplugins.TestClient;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
@@ -45,7 +49,7 @@ class PluginServiceTest {
     private static final Duration SHORT = Duration.ofMillis(100);
 
     private final ScriptedPlugin plugin = new ScriptedPlugin();
-    private final List<String> events = java.util.Collections.synchronizedList(new ArrayList<>());
+    private final List<String> events = Collections.synchronizedList(new ArrayList<>());
     private final List<PluginService> opened = new ArrayList<>();
 
     private PluginService service(Duration timeout, int threads, int queue) {
@@ -169,7 +173,7 @@ class PluginServiceTest {
                     throw new StackOverflowError();
                 })),
                 Arguments.of("throws a checked exception", script(() -> {
-                    throw new java.io.IOException("disk");
+                    throw new IOException("disk");
                 })),
                 Arguments.of("interrupts its thread and fails", script(() -> {
                     Thread.currentThread().interrupt();
@@ -178,7 +182,7 @@ class PluginServiceTest {
                 Arguments.of("returns a future that throws when listened to", script(() -> new CompletableFuture<>() {
                     @Override
                     public CompletableFuture<Void> whenComplete(
-                            java.util.function.BiConsumer<? super Void, ? super Throwable> action) {
+                            BiConsumer<? super Void, ? super Throwable> action) {
                         throw new IllegalStateException("no");
                     }
                 })));
@@ -438,7 +442,7 @@ class PluginServiceTest {
     @Test
     void the_memory_store_can_be_created_from_settings() throws Exception {
         var service = PluginLoader.load(
-                "c", "", dev.topoxy.filters.TopologyDescriptionSettings.memory(), PluginListener.NONE);
+                "c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
         assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                 .isTrue();
         service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();

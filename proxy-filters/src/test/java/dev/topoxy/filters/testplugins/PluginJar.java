@@ -2,6 +2,7 @@ package dev.topoxy.filters.testplugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ public final class PluginJar {
                 "--release",
                 "17",
                 "-cp",
-                String.join(java.io.File.pathSeparator, classPath),
+                String.join(File.pathSeparator, classPath),
                 "-d",
                 classes.toString()));
         sources.forEach(source -> arguments.add(source.toString()));
