@@ -41,129 +41,129 @@ final class AccessScenarios {
     }
 
     /** Allows all but one user to describe the input topic. */
-    static void grantTopics(Target target) throws Exception {
+    static void grantTopics(ConformanceTarget target) throws Exception {
         List<AclBinding> acls = USERS.stream()
                 .filter(user -> !user.equals("topicless") && !user.equals("nobody"))
                 .map(user ->
-                        acl(ResourceType.TOPIC, Target.INPUT, user, AclOperation.DESCRIBE, AclPermissionType.ALLOW))
+                        acl(ResourceType.TOPIC, ConformanceTarget.INPUT, user, AclOperation.DESCRIBE, AclPermissionType.ALLOW))
                 .toList();
         create(target, acls);
     }
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("access-of-a-reader", stage -> {
-                    grant(stage, "reader", AclOperation.READ);
-                    play(stage, "reader", Errors.NONE);
+                new Scenario("access-of-a-reader", run -> {
+                    grant(run, "reader", AclOperation.READ);
+                    execute(run, "reader", Errors.NONE);
                 }),
-                new Scenario("access-of-a-reader-denied-to-describe", stage -> {
-                    grant(stage, "reader", AclOperation.READ);
-                    deny(stage, "reader", AclOperation.DESCRIBE);
-                    play(stage, "reader", Errors.NONE);
+                new Scenario("access-of-a-reader-denied-to-describe", run -> {
+                    grant(run, "reader", AclOperation.READ);
+                    deny(run, "reader", AclOperation.DESCRIBE);
+                    execute(run, "reader", Errors.NONE);
                 }),
-                new Scenario("access-of-a-looker", stage -> {
-                    grant(stage, "looker", AclOperation.DESCRIBE);
-                    play(stage, "looker", Errors.GROUP_AUTHORIZATION_FAILED);
+                new Scenario("access-of-a-looker", run -> {
+                    grant(run, "looker", AclOperation.DESCRIBE);
+                    execute(run, "looker", Errors.GROUP_AUTHORIZATION_FAILED);
                 }),
-                new Scenario("access-of-a-deleter", stage -> {
-                    grant(stage, "looker", AclOperation.DELETE);
-                    play(stage, "looker", Errors.GROUP_AUTHORIZATION_FAILED);
+                new Scenario("access-of-a-deleter", run -> {
+                    grant(run, "looker", AclOperation.DELETE);
+                    execute(run, "looker", Errors.GROUP_AUTHORIZATION_FAILED);
                 }),
-                new Scenario("access-of-nobody", stage -> play(stage, "nobody", Errors.GROUP_AUTHORIZATION_FAILED)),
-                new Scenario("access-of-a-denied-reader", stage -> {
-                    grant(stage, "reader", AclOperation.ALL);
-                    deny(stage, "reader", AclOperation.READ);
-                    play(stage, "reader", Errors.GROUP_AUTHORIZATION_FAILED);
+                new Scenario("access-of-nobody", run -> execute(run, "nobody", Errors.GROUP_AUTHORIZATION_FAILED)),
+                new Scenario("access-of-a-denied-reader", run -> {
+                    grant(run, "reader", AclOperation.ALL);
+                    deny(run, "reader", AclOperation.READ);
+                    execute(run, "reader", Errors.GROUP_AUTHORIZATION_FAILED);
                 }),
-                new Scenario("access-of-admin", stage -> play(stage, "admin", Errors.NONE)),
-                new Scenario("access-of-a-reader-without-topics", stage -> {
-                    grant(stage, "topicless", AclOperation.READ);
-                    play(stage, "topicless", Errors.NONE);
+                new Scenario("access-of-admin", run -> execute(run, "admin", Errors.NONE)),
+                new Scenario("access-of-a-reader-without-topics", run -> {
+                    grant(run, "topicless", AclOperation.READ);
+                    execute(run, "topicless", Errors.NONE);
                 }),
-                new Scenario("access-to-an-unknown-group", stage -> {
-                    grant(stage, "reader", AclOperation.READ);
+                new Scenario("access-to-an-unknown-group", run -> {
+                    grant(run, "reader", AclOperation.READ);
                     for (String user : List.of("reader", "nobody", "admin")) {
-                        try (RawClient client = login(stage, user)) {
-                            requestAll(stage, client, "nobody");
+                        try (RawClient client = login(run, user)) {
+                            requestAll(run, client, "nobody");
                         }
                     }
                 }),
-                new Scenario("access-of-a-member", stage -> {
-                    grant(stage, "member", AclOperation.READ);
-                    playMember(stage);
+                new Scenario("access-of-a-member", run -> {
+                    grant(run, "member", AclOperation.READ);
+                    joinAndPush(run);
                 }),
-                new Scenario("access-of-a-member-denied-to-describe", stage -> {
-                    grant(stage, "member", AclOperation.READ);
-                    deny(stage, "member", AclOperation.DESCRIBE);
-                    playMember(stage);
+                new Scenario("access-of-a-member-denied-to-describe", run -> {
+                    grant(run, "member", AclOperation.READ);
+                    deny(run, "member", AclOperation.DESCRIBE);
+                    joinAndPush(run);
                 }),
-                new Scenario("access-denied-comes-before-other-faults", stage -> {
-                    try (RawClient client = login(stage, "nobody")) {
-                        push(stage, client, "");
-                        push(stage, client, "wrong");
+                new Scenario("access-denied-comes-before-other-faults", run -> {
+                    try (RawClient client = login(run, "nobody")) {
+                        push(run, client, "");
+                        push(run, client, "wrong");
                     }
                 }));
     }
 
     /** Pushes for a member that another user has joined, then describes the group and tries to delete it. */
-    private static void play(Stage stage, String user, Errors expected) throws Exception {
-        try (RawClient admin = login(stage, "admin");
-                RawClient client = login(stage, user)) {
-            Member member = Member.over(admin, stage, stage.group(), "m", 1).joined();
-            stage.note("pushed", push(stage, client, member.id()) == expected.code() ? "as expected" : "otherwise");
-            requestAll(stage, client, member.id());
-            member.beat();
-            stage.ask(admin, Requests.describe(stage.group()), 1, StreamsGroupDescribeResponseData.class);
+    private static void execute(ScenarioRun run, String user, Errors expected) throws Exception {
+        try (RawClient admin = login(run, "admin");
+                RawClient client = login(run, user)) {
+            ScenarioMember member = ScenarioMember.over(admin, run, run.group(), "m", 1).joined();
+            run.record("pushed", push(run, client, member.id()) == expected.code() ? "as expected" : "otherwise");
+            requestAll(run, client, member.id());
+            member.heartbeat();
+            run.call(admin, Requests.describe(run.group()), 1, StreamsGroupDescribeResponseData.class);
         }
     }
 
     /** Joins a member and pushes for it as the same user, like an application does. */
-    private static void playMember(Stage stage) throws Exception {
-        try (RawClient client = login(stage, "member")) {
-            Member member =
-                    Member.over(client, stage, stage.group(), "m", 1).joined().pushed();
-            member.beat();
-            requestAll(stage, client, member.id());
+    private static void joinAndPush(ScenarioRun run) throws Exception {
+        try (RawClient client = login(run, "member")) {
+            ScenarioMember member =
+                    ScenarioMember.over(client, run, run.group(), "m", 1).joined().pushed();
+            member.heartbeat();
+            requestAll(run, client, member.id());
         }
     }
 
-    private static void requestAll(Stage stage, RawClient client, String member) throws Exception {
-        push(stage, client, member);
-        push(stage, client, "wrong");
-        stage.ask(
+    private static void requestAll(ScenarioRun run, RawClient client, String member) throws Exception {
+        push(run, client, member);
+        push(run, client, "wrong");
+        run.call(
                 client,
-                Requests.describe(stage.group()).setIncludeAuthorizedOperations(true),
+                Requests.describe(run.group()).setIncludeAuthorizedOperations(true),
                 1,
                 StreamsGroupDescribeResponseData.class);
-        Member.over(client, stage, stage.group(), "other", 1).join();
-        stage.ask(client, Requests.delete(stage.group()), 2, DeleteGroupsResponseData.class);
+        ScenarioMember.over(client, run, run.group(), "other", 1).join();
+        run.call(client, Requests.delete(run.group()), 2, DeleteGroupsResponseData.class);
     }
 
-    private static short push(Stage stage, RawClient client, String member) throws Exception {
-        return stage.ask(
+    private static short push(ScenarioRun run, RawClient client, String member) throws Exception {
+        return run.call(
                         client,
-                        Requests.push(stage.group(), member, 0, Descriptions.small()),
+                        Requests.push(run.group(), member, 0, SampleDescriptions.small()),
                         0,
                         StreamsGroupTopologyDescriptionUpdateResponseData.class)
                 .errorCode();
     }
 
-    private static RawClient login(Stage stage, String user) throws Exception {
-        RawClient client = RawClient.connect(stage.target().secured());
-        stage.expect(Errors.NONE.code(), client.login(user, password(user)).errorCode());
+    private static RawClient login(ScenarioRun run, String user) throws Exception {
+        RawClient client = RawClient.connect(run.target().secured());
+        run.expect(Errors.NONE.code(), client.login(user, password(user)).errorCode());
         return client;
     }
 
-    private static void grant(Stage stage, String user, AclOperation operation) throws Exception {
+    private static void grant(ScenarioRun run, String user, AclOperation operation) throws Exception {
         create(
-                stage.target(),
-                List.of(acl(ResourceType.GROUP, stage.group(), user, operation, AclPermissionType.ALLOW)));
+                run.target(),
+                List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.ALLOW)));
     }
 
-    private static void deny(Stage stage, String user, AclOperation operation) throws Exception {
+    private static void deny(ScenarioRun run, String user, AclOperation operation) throws Exception {
         create(
-                stage.target(),
-                List.of(acl(ResourceType.GROUP, stage.group(), user, operation, AclPermissionType.DENY)));
+                run.target(),
+                List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.DENY)));
     }
 
     private static AclBinding acl(
@@ -173,7 +173,7 @@ final class AccessScenarios {
                 new AccessControlEntry("User:" + user, "*", operation, permission));
     }
 
-    private static void create(Target target, List<AclBinding> acls) throws Exception {
+    private static void create(ConformanceTarget target, List<AclBinding> acls) throws Exception {
         try (Admin admin = target.cluster().admin()) {
             admin.createAcls(acls).all().get(30, TimeUnit.SECONDS);
             Awaitility.await()

@@ -37,56 +37,56 @@ final class ClientScenarios {
                 new Scenario("client-orders-application", ClientScenarios::ordersApplication),
                 application("client-application-of-500-nodes", topics -> Topologies.wide(topics, WIDTH, DEPTH)),
                 application("client-application-with-a-chosen-sink", ClientScenarios::dynamicSink),
-                new Scenario("client-application-whose-description-is-refused", stage -> {
-                    String group = stage.group("fail-permanent-");
-                    try (StreamsApp app = start(stage, group, Topologies::orders);
-                            Admin admin = stage.target().admin()) {
+                new Scenario("client-application-whose-description-is-refused", run -> {
+                    String group = run.group("fail-permanent-");
+                    try (StreamsApp app = start(run, group, Topologies::orders);
+                            Admin admin = run.target().admin()) {
                         awaitStable(admin, app);
                         StreamsGroupDescription seen = NativeTopology.describe(admin, group);
-                        stage.expect(
+                        run.expect(
                                 StreamsGroupTopologyDescriptionStatus.NOT_STORED, seen.topologyDescriptionStatus());
                     }
                 }),
                 new Scenario(
                         "client-tool-on-unknown-group",
-                        stage -> tool(stage, "--describe", "--topology", "--group", stage.group())));
+                        run -> tool(run, "--describe", "--topology", "--group", run.group())));
     }
 
-    private static void ordersApplication(Stage stage) throws Exception {
-        String group = stage.group();
-        try (Admin admin = stage.target().admin()) {
-            try (StreamsApp app = start(stage, group, Topologies::orders)) {
+    private static void ordersApplication(ScenarioRun run) throws Exception {
+        String group = run.group();
+        try (Admin admin = run.target().admin()) {
+            try (StreamsApp app = start(run, group, Topologies::orders)) {
                 StreamsGroupDescription seen = awaitStable(admin, app);
-                stage.note("admin", seen.topologyDescription().toString());
-                stage.note("admin status", seen.topologyDescriptionStatus().toString());
-                Description.expectOfApplication(Description.AVAILABLE, stage, group);
-                tool(stage, "--describe", "--topology", "--group", group);
+                run.record("admin", seen.topologyDescription().toString());
+                run.record("admin status", seen.topologyDescriptionStatus().toString());
+                GroupDescriptions.expectForApplication(GroupDescriptions.AVAILABLE, run, group);
+                tool(run, "--describe", "--topology", "--group", group);
             }
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> NativeTopology.describe(admin, group).groupState() == GroupState.EMPTY);
-            tool(stage, "--describe", "--topology", "--group", group);
+            tool(run, "--describe", "--topology", "--group", group);
             admin.deleteStreamsGroups(List.of(group)).all().get(30, TimeUnit.SECONDS);
-            Description.of(stage, group);
+            GroupDescriptions.of(run, group);
         }
     }
 
     /** Describes the application with a raw request and with the Admin client. */
     private static Scenario application(String name, Function<Topologies.Topics, Topology> topology) {
-        return new Scenario(name, stage -> {
-            try (StreamsApp app = start(stage, stage.group(), topology);
-                    Admin admin = stage.target().admin()) {
-                stage.note(
+        return new Scenario(name, run -> {
+            try (StreamsApp app = start(run, run.group(), topology);
+                    Admin admin = run.target().admin()) {
+                run.record(
                         "admin", awaitStable(admin, app).topologyDescription().toString());
-                Description.expectOfApplication(Description.AVAILABLE, stage, stage.group());
+                GroupDescriptions.expectForApplication(GroupDescriptions.AVAILABLE, run, run.group());
             }
         });
     }
 
-    private static StreamsApp start(Stage stage, String group, Function<Topologies.Topics, Topology> topology) {
+    private static StreamsApp start(ScenarioRun run, String group, Function<Topologies.Topics, Topology> topology) {
         StreamsApp.Setup setup =
-                StreamsApp.Setup.of(stage.target().bootstrap(), group).withTopology(topology);
-        stage.target()
+                StreamsApp.Setup.of(run.target().bootstrap(), group).withTopology(topology);
+        run.target()
                 .cluster()
                 .createTopics(
                         1,
@@ -106,14 +106,14 @@ final class ClientScenarios {
                 .until(() -> NativeTopology.describe(admin, group), seen -> seen.groupState() == GroupState.STABLE);
     }
 
-    private static void tool(Stage stage, String... arguments) {
+    private static void tool(ScenarioRun run, String... arguments) {
         String[] all = Stream.concat(
-                        Stream.of("--bootstrap-server", stage.target().bootstrap()), Stream.of(arguments))
+                        Stream.of("--bootstrap-server", run.target().bootstrap()), Stream.of(arguments))
                 .toArray(String[]::new);
         KafkaTools.Result result = new KafkaTools(KafkaArtifacts.V4_4).run(KafkaTools.STREAMS_GROUPS, all);
-        stage.note("tool's exit code", Integer.toString(result.exitCode()));
-        stage.note("tool's output", result.out());
-        stage.note("tool's errors", result.err());
+        run.record("tool's exit code", Integer.toString(result.exitCode()));
+        run.record("tool's output", result.out());
+        run.record("tool's errors", result.err());
     }
 
     /** Returns a topology with a sink that chooses a topic for each record. */

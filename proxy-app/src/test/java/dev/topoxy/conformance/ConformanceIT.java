@@ -22,15 +22,15 @@ class ConformanceIT {
     private List<Outcome> outcomes = List.of();
 
     @BeforeAll
-    void play() throws Exception {
-        try (Targets targets = Targets.start(Workspace.target("conformance"))) {
-            outcomes = new Suite(targets, known).play(Scenarios.all());
+    void execute() throws Exception {
+        try (ConformanceTargets targets = ConformanceTargets.start(Workspace.target("conformance"))) {
+            outcomes = new ScenarioRunner(targets, known).execute(Scenarios.all());
         }
     }
 
     @AfterAll
     void print() {
-        System.out.println(Report.of(outcomes));
+        System.out.println(ConformanceReport.of(outcomes));
     }
 
     @TestFactory
@@ -44,7 +44,7 @@ class ConformanceIT {
 
     @Test
     void all_known_differences_still_exist() {
-        assertThat(known.neverMet()).isEmpty();
+        assertThat(known.unusedReasons()).isEmpty();
     }
 
     @Test

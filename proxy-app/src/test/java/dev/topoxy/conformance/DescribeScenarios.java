@@ -13,87 +13,87 @@ final class DescribeScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("describe-before-any-push", stage -> {
-                    Member.of(stage, stage.group()).joined();
-                    Description.expect(Description.NOT_STORED, stage, stage.group());
+                new Scenario("describe-before-any-push", run -> {
+                    ScenarioMember.of(run, run.group()).joined();
+                    GroupDescriptions.expect(GroupDescriptions.NOT_STORED, run, run.group());
                 }),
-                new Scenario("describe-after-a-push", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                new Scenario("describe-after-a-push", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                new Scenario("describe-not-requested", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    describe(stage, false, 1, stage.group());
+                new Scenario("describe-not-requested", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    describe(run, false, 1, run.group());
                 }),
-                new Scenario("describe-v0", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    describe(stage, false, 0, stage.group());
+                new Scenario("describe-v0", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    describe(run, false, 0, run.group());
                 }),
-                new Scenario("describe-with-authorized-operations", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    describe(stage, true, 1, stage.group());
-                    describe(stage, true, 0, stage.group());
+                new Scenario("describe-with-authorized-operations", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    describe(run, true, 1, run.group());
+                    describe(run, true, 0, run.group());
                 }),
-                new Scenario("describe-unknown-group", stage -> {
-                    Description.expect(Description.NOT_REQUESTED, stage, stage.group());
-                    describe(stage, false, 0, stage.group());
+                new Scenario("describe-unknown-group", run -> {
+                    GroupDescriptions.expect(GroupDescriptions.NOT_REQUESTED, run, run.group());
+                    describe(run, false, 0, run.group());
                 }),
-                new Scenario("describe-empty-group-id", stage -> Description.of(stage, "")),
-                new Scenario("describe-no-group", stage -> Description.of(stage)),
-                new Scenario("describe-a-group-twice", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    Description.of(stage, stage.group(), stage.group());
+                new Scenario("describe-empty-group-id", run -> GroupDescriptions.of(run, "")),
+                new Scenario("describe-no-group", run -> GroupDescriptions.of(run)),
+                new Scenario("describe-a-group-twice", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    GroupDescriptions.of(run, run.group(), run.group());
                 }),
-                new Scenario("describe-groups-of-every-kind", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    Member.of(stage, stage.group("get-fail-")).joined().pushed();
-                    Member.of(stage, stage.group("without-")).joined();
-                    Description.of(
-                            stage,
-                            stage.group("without-"),
-                            stage.group("unknown-"),
-                            stage.group(),
-                            stage.group("get-fail-"),
+                new Scenario("describe-groups-of-every-kind", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember.of(run, run.group("get-fail-")).joined().pushed();
+                    ScenarioMember.of(run, run.group("without-")).joined();
+                    GroupDescriptions.of(
+                            run,
+                            run.group("without-"),
+                            run.group("unknown-"),
+                            run.group(),
+                            run.group("get-fail-"),
                             "");
                 }),
                 new Scenario("describe-a-hundred-groups", DescribeScenarios::hundredGroups),
-                new Scenario("describe-an-emptied-group", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed().leave();
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                new Scenario("describe-an-emptied-group", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed().leave();
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                new Scenario("describe-a-group-with-tasks", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined().pushed();
-                    member.beat();
+                new Scenario("describe-a-group-with-tasks", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    member.heartbeat();
                     member.ownBothTasks();
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                status("describe-get-fails", "get-fail-", Description.ERROR),
-                status("describe-get-throws", "get-throw-", Description.ERROR),
-                status("describe-get-gives-null", "get-null-", Description.ERROR),
-                status("describe-get-gives-nothing", "get-empty-", Description.NOT_STORED),
-                status("describe-get-is-slow", "get-slow-", Description.AVAILABLE));
+                status("describe-get-fails", "get-fail-", GroupDescriptions.ERROR),
+                status("describe-get-throws", "get-throw-", GroupDescriptions.ERROR),
+                status("describe-get-gives-null", "get-null-", GroupDescriptions.ERROR),
+                status("describe-get-gives-nothing", "get-empty-", GroupDescriptions.NOT_STORED),
+                status("describe-get-is-slow", "get-slow-", GroupDescriptions.AVAILABLE));
     }
 
     private static Scenario status(String name, String prefix, byte status) {
-        return new Scenario(name, stage -> {
-            Member.of(stage, stage.group(prefix)).joined().pushed();
-            Description.expect(status, stage, stage.group(prefix));
+        return new Scenario(name, run -> {
+            ScenarioMember.of(run, run.group(prefix)).joined().pushed();
+            GroupDescriptions.expect(status, run, run.group(prefix));
         });
     }
 
-    private static void hundredGroups(Stage stage) throws IOException {
+    private static void hundredGroups(ScenarioRun run) throws IOException {
         String[] groups =
-                IntStream.range(0, 100).mapToObj(i -> stage.group() + "-" + i).toArray(String[]::new);
+                IntStream.range(0, 100).mapToObj(i -> run.group() + "-" + i).toArray(String[]::new);
         for (int i = 0; i < groups.length; i += 10) {
-            Member.of(stage, groups[i]).joined().pushed();
+            ScenarioMember.of(run, groups[i]).joined().pushed();
         }
-        Description.of(stage, groups);
+        GroupDescriptions.of(run, groups);
     }
 
-    private static void describe(Stage stage, boolean operations, int version, String... groups) throws IOException {
+    private static void describe(ScenarioRun run, boolean operations, int version, String... groups) throws IOException {
         StreamsGroupDescribeRequestData request = new StreamsGroupDescribeRequestData()
                 .setGroupIds(List.of(groups))
                 .setIncludeAuthorizedOperations(operations);
-        stage.ask(request, version, StreamsGroupDescribeResponseData.class);
+        run.call(request, version, StreamsGroupDescribeResponseData.class);
     }
 }

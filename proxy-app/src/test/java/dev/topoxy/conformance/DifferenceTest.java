@@ -39,9 +39,9 @@ class DifferenceTest {
     void only_known_differences_are_accepted() {
         KnownDifferences known = new KnownDifferences();
         String path = "/01 StreamsGroupHeartbeat v1/acceptableRecoveryLag";
-        assertThat(known.cover(new Difference("s", path, "10000", "-1"))).isTrue();
-        assertThat(known.cover(new Difference("s", path, "10000", "0"))).isFalse();
-        assertThat(known.cover(new Difference("s", "/01 StreamsGroupHeartbeat v1/memberEpoch", "1", "2")))
+        assertThat(known.accept(new Difference("s", path, "10000", "-1"))).isTrue();
+        assertThat(known.accept(new Difference("s", path, "10000", "0"))).isFalse();
+        assertThat(known.accept(new Difference("s", "/01 StreamsGroupHeartbeat v1/memberEpoch", "1", "2")))
                 .isFalse();
     }
 
@@ -65,7 +65,7 @@ class DifferenceTest {
                 new Outcome("s1", List.of(one), List.of()),
                 new Outcome("s2", List.of(), List.of("native: broken")),
                 new Outcome("s3", List.of(), List.of()));
-        assertThat(Report.of(outcomes))
+        assertThat(ConformanceReport.of(outcomes))
                 .contains("s1 /x: native 1, proxy 2", "s2 failed at native: broken")
                 .endsWith("conformance: 3 scenarios, 2 differ");
     }

@@ -21,113 +21,113 @@ final class HeartbeatScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("heartbeat-asks-once-per-window", stage -> {
-                    Member member = Member.of(stage, stage.group());
-                    stage.expect(true, member.join().topologyDescriptionRequired());
+                new Scenario("heartbeat-asks-once-per-window", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group());
+                    run.expect(true, member.join().topologyDescriptionRequired());
                     for (int i = 0; i < 5; i++) {
-                        stage.expect(false, member.beat().topologyDescriptionRequired());
+                        run.expect(false, member.heartbeat().topologyDescriptionRequired());
                     }
                 }),
-                new Scenario("heartbeat-v0", stage -> {
-                    Member member = Member.of(stage, stage.group(), "old", 0).joined();
-                    member.beat();
+                new Scenario("heartbeat-v0", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group(), "old", 0).joined();
+                    member.heartbeat();
                     member.ownBothTasks();
-                    member.beat();
+                    member.heartbeat();
                     member.leave();
                 }),
-                new Scenario("heartbeat-v1", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
-                    member.beat();
+                new Scenario("heartbeat-v1", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    member.heartbeat();
                     member.ownBothTasks();
-                    member.beat();
+                    member.heartbeat();
                     member.leave();
                 }),
-                new Scenario("heartbeat-v0-and-v1-in-one-group", stage -> {
-                    Member older = Member.of(stage, stage.group(), "old", 0).joined();
-                    try (RawClient other = stage.target().connect()) {
-                        Member newer = Member.over(other, stage, stage.group(), "new", 1);
+                new Scenario("heartbeat-v0-and-v1-in-one-group", run -> {
+                    ScenarioMember older = ScenarioMember.of(run, run.group(), "old", 0).joined();
+                    try (RawClient other = run.target().connect()) {
+                        ScenarioMember newer = ScenarioMember.over(other, run, run.group(), "new", 1);
                         newer.join();
-                        older.beat();
-                        newer.beat();
+                        older.heartbeat();
+                        newer.heartbeat();
                         newer.pushed();
-                        newer.beat();
-                        older.beat();
-                        Description.expect(Description.AVAILABLE, stage, stage.group());
+                        newer.heartbeat();
+                        older.heartbeat();
+                        GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                     }
                 }),
-                new Scenario("heartbeat-v0-member-pushes", stage -> {
-                    Member member =
-                            Member.of(stage, stage.group(), "old", 0).joined().pushed();
-                    member.beat();
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                new Scenario("heartbeat-v0-member-pushes", run -> {
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group(), "old", 0).joined().pushed();
+                    member.heartbeat();
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                new Scenario("heartbeat-of-three-members-asks-one", stage -> {
+                new Scenario("heartbeat-of-three-members-asks-one", run -> {
                     for (String id : List.of("one", "two", "three")) {
-                        Member.of(stage, stage.group(), id, 1).joined().beat();
+                        ScenarioMember.of(run, run.group(), id, 1).joined().heartbeat();
                     }
                 }),
-                new Scenario("heartbeat-of-members-after-the-push-asks-none", stage -> {
-                    Member first =
-                            Member.of(stage, stage.group(), "one", 1).joined().pushed();
-                    Member second = Member.of(stage, stage.group(), "two", 1);
-                    stage.expect(false, second.join().topologyDescriptionRequired());
-                    stage.expect(false, first.beat().topologyDescriptionRequired());
+                new Scenario("heartbeat-of-members-after-the-push-asks-none", run -> {
+                    ScenarioMember first =
+                            ScenarioMember.of(run, run.group(), "one", 1).joined().pushed();
+                    ScenarioMember second = ScenarioMember.of(run, run.group(), "two", 1);
+                    run.expect(false, second.join().topologyDescriptionRequired());
+                    run.expect(false, first.heartbeat().topologyDescriptionRequired());
                 }),
-                new Scenario("heartbeat-second-member-pushes", stage -> {
-                    Member first = Member.of(stage, stage.group(), "one", 1).joined();
-                    Member second =
-                            Member.of(stage, stage.group(), "two", 1).joined().pushed();
-                    stage.expect(false, second.beat().topologyDescriptionRequired());
-                    stage.expect(false, first.beat().topologyDescriptionRequired());
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                new Scenario("heartbeat-second-member-pushes", run -> {
+                    ScenarioMember first = ScenarioMember.of(run, run.group(), "one", 1).joined();
+                    ScenarioMember second =
+                            ScenarioMember.of(run, run.group(), "two", 1).joined().pushed();
+                    run.expect(false, second.heartbeat().topologyDescriptionRequired());
+                    run.expect(false, first.heartbeat().topologyDescriptionRequired());
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                new Scenario("heartbeat-leave-and-rejoin", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
+                new Scenario("heartbeat-leave-and-rejoin", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
                     member.leave();
                     member.join();
-                    member.beat();
+                    member.heartbeat();
                 }),
-                new Scenario("heartbeat-leave-and-rejoin-after-the-push", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined().pushed();
+                new Scenario("heartbeat-leave-and-rejoin-after-the-push", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
                     member.leave();
-                    stage.expect(false, member.join().topologyDescriptionRequired());
-                    Description.expect(Description.AVAILABLE, stage, stage.group());
+                    run.expect(false, member.join().topologyDescriptionRequired());
+                    GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
-                new Scenario("heartbeat-static-leave-and-rejoin", stage -> {
-                    Member member = Member.of(stage, stage.group());
-                    member.send(Requests.join(stage.group(), member.id()).setInstanceId("static"));
-                    member.beat();
+                new Scenario("heartbeat-static-leave-and-rejoin", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group());
+                    member.send(Requests.join(run.group(), member.id()).setInstanceId("static"));
+                    member.heartbeat();
                     member.leave(LEAVE_STATIC);
-                    member.send(Requests.join(stage.group(), "member-b").setInstanceId("static"));
-                    Description.of(stage, stage.group());
+                    member.send(Requests.join(run.group(), "member-b").setInstanceId("static"));
+                    GroupDescriptions.of(run, run.group());
                 }),
-                new Scenario("heartbeat-static-leave-with-instance-id", stage -> {
-                    Member member = Member.of(stage, stage.group());
-                    member.send(Requests.join(stage.group(), member.id()).setInstanceId("static"));
-                    member.send(Requests.heartbeat(stage.group(), member.id(), LEAVE_STATIC)
+                new Scenario("heartbeat-static-leave-with-instance-id", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group());
+                    member.send(Requests.join(run.group(), member.id()).setInstanceId("static"));
+                    member.send(Requests.heartbeat(run.group(), member.id(), LEAVE_STATIC)
                             .setInstanceId("static"));
-                    Description.of(stage, stage.group());
+                    GroupDescriptions.of(run, run.group());
                 }),
-                new Scenario("heartbeat-leave-of-unknown-member", stage -> {
-                    Member.of(stage, stage.group()).joined();
-                    Member.of(stage, stage.group(), "nobody", 1).leave(LEAVE);
+                new Scenario("heartbeat-leave-of-unknown-member", run -> {
+                    ScenarioMember.of(run, run.group()).joined();
+                    ScenarioMember.of(run, run.group(), "nobody", 1).leave(LEAVE);
                 }),
-                new Scenario("heartbeat-of-unknown-member", stage -> {
-                    Member.of(stage, stage.group()).joined();
-                    stage.expect(
+                new Scenario("heartbeat-of-unknown-member", run -> {
+                    ScenarioMember.of(run, run.group()).joined();
+                    run.expect(
                             Errors.UNKNOWN_MEMBER_ID.code(),
-                            Member.of(stage, stage.group(), "nobody", 1)
-                                    .send(Requests.heartbeat(stage.group(), "nobody", 3))
+                            ScenarioMember.of(run, run.group(), "nobody", 1)
+                                    .send(Requests.heartbeat(run.group(), "nobody", 3))
                                     .errorCode());
                 }),
-                new Scenario("heartbeat-of-unknown-group", stage -> {
-                    Member.of(stage, stage.group()).send(Requests.heartbeat(stage.group(), "nobody", 3));
+                new Scenario("heartbeat-of-unknown-group", run -> {
+                    ScenarioMember.of(run, run.group()).send(Requests.heartbeat(run.group(), "nobody", 3));
                 }),
-                new Scenario("heartbeat-at-a-wrong-epoch", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
-                    stage.expect(
+                new Scenario("heartbeat-at-a-wrong-epoch", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    run.expect(
                             Errors.FENCED_MEMBER_EPOCH.code(),
-                            member.send(Requests.heartbeat(stage.group(), member.id(), 99))
+                            member.send(Requests.heartbeat(run.group(), member.id(), 99))
                                     .errorCode());
                 }),
                 rejected("heartbeat-with-empty-group-id", request -> request.setGroupId("")),
@@ -165,66 +165,66 @@ final class HeartbeatScenarios {
                     return request;
                 }),
                 sent("heartbeat-that-shuts-down", request -> request.setShutdownApplication(true)),
-                new Scenario("heartbeat-with-task-offsets", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
-                    member.beat();
+                new Scenario("heartbeat-with-task-offsets", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    member.heartbeat();
                     member.ownBothTasks();
                     List<TaskOffset> offsets =
                             List.of(new TaskOffset().setSubtopologyId("0").setOffset(5));
-                    member.send(Requests.heartbeat(stage.group(), member.id(), 3)
+                    member.send(Requests.heartbeat(run.group(), member.id(), 3)
                             .setTaskOffsets(offsets)
                             .setTaskEndOffsets(offsets));
-                    member.beat();
+                    member.heartbeat();
                 }),
-                new Scenario("heartbeat-with-warm-up-tasks", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
-                    member.beat();
+                new Scenario("heartbeat-with-warm-up-tasks", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    member.heartbeat();
                     TaskIds warmup = new TaskIds().setSubtopologyId("0").setPartitions(List.of(0));
-                    stage.expect(
+                    run.expect(
                             Errors.NONE.code(),
                             member.ownBothTasks(List.of(warmup)).errorCode());
                     member.ownBothTasks();
-                    member.beat();
+                    member.heartbeat();
                 }),
-                new Scenario("heartbeat-v0-with-task-offsets", stage -> {
-                    Member.of(stage, stage.group(), "old", 0)
-                            .send(Requests.join(stage.group(), "old")
+                new Scenario("heartbeat-v0-with-task-offsets", run -> {
+                    ScenarioMember.of(run, run.group(), "old", 0)
+                            .send(Requests.join(run.group(), "old")
                                     .setTaskOffsets(List.of(new TaskOffset()))
                                     .setTaskEndOffsets(List.of(new TaskOffset())));
                 }),
-                new Scenario("heartbeat-of-another-topology-at-the-same-epoch", stage -> {
-                    Member.of(stage, stage.group()).joined();
-                    Member.of(stage, stage.group(), "member-b", 1)
-                            .send(Requests.join(stage.group(), "member-b")
-                                    .setTopology(Requests.topology(0, Target.INPUT, "conformance-other")));
-                    Description.of(stage, stage.group());
+                new Scenario("heartbeat-of-another-topology-at-the-same-epoch", run -> {
+                    ScenarioMember.of(run, run.group()).joined();
+                    ScenarioMember.of(run, run.group(), "member-b", 1)
+                            .send(Requests.join(run.group(), "member-b")
+                                    .setTopology(Requests.topology(0, ConformanceTarget.INPUT, "conformance-other")));
+                    GroupDescriptions.of(run, run.group());
                 }),
-                new Scenario("heartbeat-of-a-later-topology", stage -> {
-                    Member.of(stage, stage.group()).joined().pushed();
-                    Member later = Member.of(stage, stage.group(), "later", 1);
+                new Scenario("heartbeat-of-a-later-topology", run -> {
+                    ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember later = ScenarioMember.of(run, run.group(), "later", 1);
                     later.send(
-                            Requests.join(stage.group(), later.id()).setTopology(Requests.topology(1, Target.INPUT)));
-                    later.push(1, Descriptions.small());
-                    Description.of(stage, stage.group());
+                            Requests.join(run.group(), later.id()).setTopology(Requests.topology(1, ConformanceTarget.INPUT)));
+                    later.push(1, SampleDescriptions.small());
+                    GroupDescriptions.of(run, run.group());
                 }),
                 new Scenario("heartbeat-of-a-stale-topology", HeartbeatScenarios::staleTopology));
     }
 
-    private static void staleTopology(Stage stage) throws IOException {
-        Member newer = Member.of(stage, stage.group(), "newer", 1);
-        newer.send(Requests.join(stage.group(), newer.id()).setTopology(Requests.topology(5, Target.INPUT)));
-        Member older = Member.of(stage, stage.group(), "older", 1);
-        stage.expect(
+    private static void staleTopology(ScenarioRun run) throws IOException {
+        ScenarioMember newer = ScenarioMember.of(run, run.group(), "newer", 1);
+        newer.send(Requests.join(run.group(), newer.id()).setTopology(Requests.topology(5, ConformanceTarget.INPUT)));
+        ScenarioMember older = ScenarioMember.of(run, run.group(), "older", 1);
+        run.expect(
                 false,
-                older.send(Requests.join(stage.group(), older.id()).setTopology(Requests.topology(3, Target.INPUT)))
+                older.send(Requests.join(run.group(), older.id()).setTopology(Requests.topology(3, ConformanceTarget.INPUT)))
                         .topologyDescriptionRequired());
-        older.beat();
-        newer.beat();
-        older.push(3, Descriptions.small());
-        newer.push(5, Descriptions.small());
-        older.beat();
-        newer.beat();
-        Description.of(stage, stage.group());
+        older.heartbeat();
+        newer.heartbeat();
+        older.push(3, SampleDescriptions.small());
+        newer.push(5, SampleDescriptions.small());
+        older.heartbeat();
+        newer.heartbeat();
+        GroupDescriptions.of(run, run.group());
     }
 
     private static StreamsGroupHeartbeatRequestData withMissingInternalTopic(StreamsGroupHeartbeatRequestData request) {
@@ -246,25 +246,25 @@ final class HeartbeatScenarios {
 
     /** Joins with a request that is rejected, in both versions, and describes the group afterwards. */
     private static Scenario rejected(String name, Change change) {
-        return new Scenario(name, stage -> {
+        return new Scenario(name, run -> {
             for (int version = 0; version <= 1; version++) {
-                Member member = Member.of(stage, stage.group(), "member", version);
-                short error = member.send(change.of(Requests.join(stage.group(), member.id())))
+                ScenarioMember member = ScenarioMember.of(run, run.group(), "member", version);
+                short error = member.send(change.of(Requests.join(run.group(), member.id())))
                         .errorCode();
-                stage.expect(true, error != Errors.NONE.code());
+                run.expect(true, error != Errors.NONE.code());
             }
-            Description.of(stage, stage.group());
+            GroupDescriptions.of(run, run.group());
         });
     }
 
     /** Joins, sends two heartbeats, and describes the group. */
     private static Scenario sent(String name, Change change) {
-        return new Scenario(name, stage -> {
-            Member member = Member.of(stage, stage.group());
-            member.send(change.of(Requests.join(stage.group(), member.id())));
-            member.beat();
-            member.beat();
-            Description.of(stage, stage.group());
+        return new Scenario(name, run -> {
+            ScenarioMember member = ScenarioMember.of(run, run.group());
+            member.send(change.of(Requests.join(run.group(), member.id())));
+            member.heartbeat();
+            member.heartbeat();
+            GroupDescriptions.of(run, run.group());
         });
     }
 }

@@ -120,12 +120,12 @@ final class KnownDifferences {
                     "3",
                     "2"));
 
-    private final Set<Known> met = ConcurrentHashMap.newKeySet();
+    private final Set<Known> used = ConcurrentHashMap.newKeySet();
 
-    boolean cover(Difference difference) {
+    boolean accept(Difference difference) {
         for (Known known : ALL) {
             if (known.covers(difference)) {
-                met.add(known);
+                used.add(known);
                 return true;
             }
         }
@@ -133,9 +133,9 @@ final class KnownDifferences {
     }
 
     /** Returns the reasons of known differences that did not occur. They no longer apply and must be removed. */
-    List<String> neverMet() {
+    List<String> unusedReasons() {
         return ALL.stream()
-                .filter(known -> !met.contains(known))
+                .filter(known -> !used.contains(known))
                 .map(Known::reason)
                 .toList();
     }

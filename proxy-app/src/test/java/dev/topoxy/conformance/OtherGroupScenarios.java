@@ -21,55 +21,55 @@ final class OtherGroupScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("other-classic-group", stage -> {
+                new Scenario("other-classic-group", run -> {
                     OffsetCommitRequestTopic topic = new OffsetCommitRequestTopic()
-                            .setName(Target.INPUT)
+                            .setName(ConformanceTarget.INPUT)
                             .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(0)));
                     OffsetCommitRequestData commit = new OffsetCommitRequestData()
-                            .setGroupId(stage.group())
+                            .setGroupId(run.group())
                             .setTopics(List.of(topic));
-                    stage.ask(commit, 8, OffsetCommitResponseData.class);
-                    treatAsStreamsGroup(stage);
+                    run.call(commit, 8, OffsetCommitResponseData.class);
+                    treatAsStreamsGroup(run);
                 }),
-                new Scenario("other-consumer-group", stage -> {
+                new Scenario("other-consumer-group", run -> {
                     ConsumerGroupHeartbeatRequestData join = new ConsumerGroupHeartbeatRequestData()
-                            .setGroupId(stage.group())
+                            .setGroupId(run.group())
                             .setMemberId("consumer")
                             .setRebalanceTimeoutMs(60_000)
-                            .setSubscribedTopicNames(List.of(Target.INPUT))
+                            .setSubscribedTopicNames(List.of(ConformanceTarget.INPUT))
                             .setTopicPartitions(List.of());
-                    short error = stage.client()
+                    short error = run.client()
                             .call(join, 1)
                             .as(ConsumerGroupHeartbeatResponseData.class)
                             .errorCode();
-                    stage.expect(Errors.NONE.code(), error);
-                    treatAsStreamsGroup(stage);
+                    run.expect(Errors.NONE.code(), error);
+                    treatAsStreamsGroup(run);
                 }),
-                new Scenario("other-share-group", stage -> {
+                new Scenario("other-share-group", run -> {
                     ShareGroupHeartbeatRequestData join = new ShareGroupHeartbeatRequestData()
-                            .setGroupId(stage.group())
+                            .setGroupId(run.group())
                             .setMemberId("AAAAAAAAAAAAAAAAAAAAAQ")
-                            .setSubscribedTopicNames(List.of(Target.INPUT));
-                    short error = stage.client()
+                            .setSubscribedTopicNames(List.of(ConformanceTarget.INPUT));
+                    short error = run.client()
                             .call(join, 1)
                             .as(ShareGroupHeartbeatResponseData.class)
                             .errorCode();
-                    stage.expect(Errors.NONE.code(), error);
-                    treatAsStreamsGroup(stage);
+                    run.expect(Errors.NONE.code(), error);
+                    treatAsStreamsGroup(run);
                 }));
     }
 
-    private static void treatAsStreamsGroup(Stage stage) throws IOException {
-        Description.of(stage, stage.group());
-        stage.ask(
-                Requests.describe(stage.group()).setIncludeTopologyDescription(false),
+    private static void treatAsStreamsGroup(ScenarioRun run) throws IOException {
+        GroupDescriptions.of(run, run.group());
+        run.call(
+                Requests.describe(run.group()).setIncludeTopologyDescription(false),
                 0,
                 StreamsGroupDescribeResponseData.class);
-        stage.ask(
-                Requests.push(stage.group(), "consumer", 0, Descriptions.small()),
+        run.call(
+                Requests.push(run.group(), "consumer", 0, SampleDescriptions.small()),
                 0,
                 StreamsGroupTopologyDescriptionUpdateResponseData.class);
-        Member.of(stage, stage.group()).join();
-        Description.of(stage, stage.group());
+        ScenarioMember.of(run, run.group()).join();
+        GroupDescriptions.of(run, run.group());
     }
 }

@@ -16,19 +16,19 @@ final class PluginScenarios {
     private PluginScenarios() {}
 
     /** Returns the scenarios that take a long time. */
-    static List<Scenario> patient() {
-        return List.of(new Scenario("plugin-fails-for-now-and-is-asked-again", stage -> {
-            Member member = Member.of(stage, stage.group("fail-transient-")).joined();
-            member.push(Descriptions.small());
-            stage.expect(false, member.beat().topologyDescriptionRequired());
+    static List<Scenario> longRunning() {
+        return List.of(new Scenario("plugin-fails-for-now-and-is-asked-again", run -> {
+            ScenarioMember member = ScenarioMember.of(run, run.group("fail-transient-")).joined();
+            member.push(SampleDescriptions.small());
+            run.expect(false, member.heartbeat().topologyDescriptionRequired());
             long failed = System.nanoTime();
             Awaitility.await()
                     .pollInterval(Duration.ofSeconds(1))
                     .atMost(Duration.ofSeconds(90))
-                    .until(() -> member.quietBeat().topologyDescriptionRequired());
-            stage.expect(true, System.nanoTime() - failed >= FIRST_WINDOW.toNanos());
-            stage.note("asked again", "after the window");
-            member.beat();
+                    .until(() -> member.unrecordedHeartbeat().topologyDescriptionRequired());
+            run.expect(true, System.nanoTime() - failed >= FIRST_WINDOW.toNanos());
+            run.record("asked again", "after the window");
+            member.heartbeat();
         }));
     }
 
@@ -39,78 +39,78 @@ final class PluginScenarios {
                 fails("plugin-finds-it-invalid", "invalid-"),
                 fails("plugin-throws", "throw-"),
                 fails("plugin-gives-null", "null-"),
-                new Scenario("plugin-is-slow", stage -> succeeds(stage, "slow-")),
-                new Scenario("plugin-blocks", stage -> succeeds(stage, "block-")),
-                new Scenario("plugin-never-answers", stage -> {
-                    String group = stage.group("never-");
-                    Member member = Member.of(stage, group).joined();
-                    try (RawClient pushing = stage.target().connect()) {
-                        stage.askInVain(
-                                pushing,
-                                Requests.push(group, member.id(), 0, Descriptions.small()),
+                new Scenario("plugin-is-slow", run -> succeeds(run, "slow-")),
+                new Scenario("plugin-blocks", run -> succeeds(run, "block-")),
+                new Scenario("plugin-never-answers", run -> {
+                    String group = run.group("never-");
+                    ScenarioMember member = ScenarioMember.of(run, group).joined();
+                    try (RawClient pusher = run.target().connect()) {
+                        run.callWithTimeout(
+                                pusher,
+                                Requests.push(group, member.id(), 0, SampleDescriptions.small()),
                                 0,
-                                Targets.PLUGIN_TIMEOUT_MS + 2_000);
+                                ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
                     }
-                    member.beat();
-                    Description.of(stage, group);
+                    member.heartbeat();
+                    GroupDescriptions.of(run, group);
                 }),
-                new Scenario("plugin-never-answers-a-look", stage -> {
-                    String group = stage.group("get-never-");
-                    Member.of(stage, group).joined().pushed();
-                    try (RawClient looking = stage.target().connect()) {
-                        stage.askInVain(looking, Requests.describe(group), 1, Targets.PLUGIN_TIMEOUT_MS + 2_000);
+                new Scenario("plugin-never-answers-a-look", run -> {
+                    String group = run.group("get-never-");
+                    ScenarioMember.of(run, group).joined().pushed();
+                    try (RawClient describer = run.target().connect()) {
+                        run.callWithTimeout(describer, Requests.describe(group), 1, ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
                     }
                 }),
-                new Scenario("plugin-fails-for-good-and-others-push", stage -> {
-                    String group = stage.group("fail-permanent-");
-                    Member first = Member.of(stage, group).joined();
-                    first.push(Descriptions.small());
-                    Member second = Member.of(stage, group, "second", 1);
-                    stage.expect(false, second.join().topologyDescriptionRequired());
-                    second.push(Descriptions.small());
-                    stage.expect(false, second.beat().topologyDescriptionRequired());
+                new Scenario("plugin-fails-for-good-and-others-push", run -> {
+                    String group = run.group("fail-permanent-");
+                    ScenarioMember first = ScenarioMember.of(run, group).joined();
+                    first.push(SampleDescriptions.small());
+                    ScenarioMember second = ScenarioMember.of(run, group, "second", 1);
+                    run.expect(false, second.join().topologyDescriptionRequired());
+                    second.push(SampleDescriptions.small());
+                    run.expect(false, second.heartbeat().topologyDescriptionRequired());
                 }),
-                new Scenario("plugin-fails-for-good-and-the-group-empties", stage -> {
-                    String group = stage.group("fail-permanent-");
-                    Member member = Member.of(stage, group).joined();
-                    member.push(Descriptions.small());
+                new Scenario("plugin-fails-for-good-and-the-group-empties", run -> {
+                    String group = run.group("fail-permanent-");
+                    ScenarioMember member = ScenarioMember.of(run, group).joined();
+                    member.push(SampleDescriptions.small());
                     member.leave();
                     member.join();
-                    member.beat();
+                    member.heartbeat();
                 }),
-                new Scenario("plugin-is-slow-while-the-member-beats", stage -> {
-                    String group = stage.group("slow-");
-                    Member member = Member.of(stage, group).joined();
-                    try (RawClient pushing = stage.target().connect()) {
-                        pushing.send(Requests.push(group, member.id(), 0, Descriptions.small()), 0);
-                        stage.expect(false, member.beat().topologyDescriptionRequired());
-                        stage.note(pushing.read().body(), 0);
-                        member.beat();
-                        Description.expect(Description.AVAILABLE, stage, group);
+                new Scenario("plugin-is-slow-while-the-member-beats", run -> {
+                    String group = run.group("slow-");
+                    ScenarioMember member = ScenarioMember.of(run, group).joined();
+                    try (RawClient pusher = run.target().connect()) {
+                        pusher.send(Requests.push(group, member.id(), 0, SampleDescriptions.small()), 0);
+                        run.expect(false, member.heartbeat().topologyDescriptionRequired());
+                        run.record(pusher.read().body(), 0);
+                        member.heartbeat();
+                        GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, group);
                     }
                 }));
     }
 
     private static Scenario fails(String name, String prefix) {
-        return new Scenario(name, stage -> {
-            String group = stage.group(prefix);
-            Member member = Member.of(stage, group).joined();
-            stage.expect(
+        return new Scenario(name, run -> {
+            String group = run.group(prefix);
+            ScenarioMember member = ScenarioMember.of(run, group).joined();
+            run.expect(
                     Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code(),
-                    member.push(Descriptions.small()).errorCode());
+                    member.push(SampleDescriptions.small()).errorCode());
             for (int i = 0; i < 3; i++) {
-                stage.expect(false, member.beat().topologyDescriptionRequired());
+                run.expect(false, member.heartbeat().topologyDescriptionRequired());
             }
-            Description.expect(Description.NOT_STORED, stage, group);
-            member.push(Descriptions.small());
-            member.beat();
+            GroupDescriptions.expect(GroupDescriptions.NOT_STORED, run, group);
+            member.push(SampleDescriptions.small());
+            member.heartbeat();
         });
     }
 
-    private static void succeeds(Stage stage, String prefix) throws IOException {
-        String group = stage.group(prefix);
-        Member member = Member.of(stage, group).joined().pushed();
-        stage.expect(false, member.beat().topologyDescriptionRequired());
-        Description.expect(Description.AVAILABLE, stage, group);
+    private static void succeeds(ScenarioRun run, String prefix) throws IOException {
+        String group = run.group(prefix);
+        ScenarioMember member = ScenarioMember.of(run, group).joined().pushed();
+        run.expect(false, member.heartbeat().topologyDescriptionRequired());
+        GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, group);
     }
 }

@@ -24,7 +24,7 @@ final class Requests {
                 .setMemberEpoch(0)
                 .setEndpointInformationEpoch(-1)
                 .setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
-                .setTopology(topology(0, Target.INPUT))
+                .setTopology(topology(0, ConformanceTarget.INPUT))
                 .setActiveTasks(List.of())
                 .setStandbyTasks(List.of())
                 .setWarmupTasks(List.of())

@@ -8,11 +8,11 @@ package dev.topoxy.conformance;
 record Scenario(String name, Script script) {
 
     /**
-     * Runs the scenario at one target. Use {@link Stage#expect} to check the expected result, because both targets
+     * Runs the scenario at one target. Use {@link ScenarioRun#expect} to check the expected result, because both targets
      * might fail in the same way.
      */
     @FunctionalInterface
     interface Script {
-        void play(Stage stage) throws Exception;
+        void execute(ScenarioRun run) throws Exception;
     }
 }

@@ -10,7 +10,7 @@ final class Scenarios {
 
     static List<Scenario> all() {
         return Stream.of(
-                        PluginScenarios.patient(),
+                        PluginScenarios.longRunning(),
                         ClientScenarios.all(),
                         PluginScenarios.all(),
                         PushScenarios.all(),

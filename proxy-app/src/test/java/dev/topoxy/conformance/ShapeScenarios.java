@@ -1,14 +1,14 @@
 package dev.topoxy.conformance;
 
-import static dev.topoxy.conformance.Descriptions.PROCESSOR;
-import static dev.topoxy.conformance.Descriptions.SINK;
-import static dev.topoxy.conformance.Descriptions.SOURCE;
-import static dev.topoxy.conformance.Descriptions.globalStore;
-import static dev.topoxy.conformance.Descriptions.node;
-import static dev.topoxy.conformance.Descriptions.processor;
-import static dev.topoxy.conformance.Descriptions.sink;
-import static dev.topoxy.conformance.Descriptions.source;
-import static dev.topoxy.conformance.Descriptions.subtopology;
+import static dev.topoxy.conformance.SampleDescriptions.PROCESSOR;
+import static dev.topoxy.conformance.SampleDescriptions.SINK;
+import static dev.topoxy.conformance.SampleDescriptions.SOURCE;
+import static dev.topoxy.conformance.SampleDescriptions.globalStore;
+import static dev.topoxy.conformance.SampleDescriptions.node;
+import static dev.topoxy.conformance.SampleDescriptions.processor;
+import static dev.topoxy.conformance.SampleDescriptions.sink;
+import static dev.topoxy.conformance.SampleDescriptions.source;
+import static dev.topoxy.conformance.SampleDescriptions.subtopology;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,40 +22,40 @@ final class ShapeScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                accepted("shape-empty", Descriptions.empty()),
-                accepted("shape-of-1-node", Descriptions.chain(1)),
-                accepted("shape-of-2-nodes", Descriptions.chain(2)),
-                accepted("shape-of-10-nodes", Descriptions.chain(10)),
-                accepted("shape-of-100-nodes", Descriptions.chain(100)),
-                accepted("shape-of-500-nodes", Descriptions.chain(500)),
+                accepted("shape-empty", SampleDescriptions.empty()),
+                accepted("shape-of-1-node", SampleDescriptions.chain(1)),
+                accepted("shape-of-2-nodes", SampleDescriptions.chain(2)),
+                accepted("shape-of-10-nodes", SampleDescriptions.chain(10)),
+                accepted("shape-of-100-nodes", SampleDescriptions.chain(100)),
+                accepted("shape-of-500-nodes", SampleDescriptions.chain(500)),
                 accepted("shape-of-50-subtopologies", subtopologies(50)),
                 accepted("shape-subtopology-without-nodes", subtopologies(subtopologyOf("0"))),
                 accepted("shape-same-subtopology-id-twice", subtopologies(subtopologyOf("0"), subtopologyOf("0"))),
                 accepted("shape-odd-subtopology-ids", subtopologies(subtopologyOf(""), subtopologyOf("-1 \n"))),
                 accepted(
                         "shape-dangling-successor",
-                        Descriptions.of(source("in", List.of("t"), "nowhere"), processor("p", List.of(), "void"))),
+                        SampleDescriptions.of(source("in", List.of("t"), "nowhere"), processor("p", List.of(), "void"))),
                 accepted(
                         "shape-same-name-twice",
-                        Descriptions.of(source("n", List.of("t"), "n"), processor("n", List.of("s")), sink("n", "o"))),
-                accepted("shape-loop", Descriptions.of(processor("a", List.of(), "b"), processor("b", List.of(), "a"))),
-                accepted("shape-null-sink", Descriptions.of(source("in", List.of("t"), "out"), node("out", SINK))),
-                accepted("shape-empty-sink-topic", Descriptions.of(sink("out", ""))),
+                        SampleDescriptions.of(source("n", List.of("t"), "n"), processor("n", List.of("s")), sink("n", "o"))),
+                accepted("shape-loop", SampleDescriptions.of(processor("a", List.of(), "b"), processor("b", List.of(), "a"))),
+                accepted("shape-null-sink", SampleDescriptions.of(source("in", List.of("t"), "out"), node("out", SINK))),
+                accepted("shape-empty-sink-topic", SampleDescriptions.of(sink("out", ""))),
                 accepted(
                         "shape-empty-arrays",
-                        Descriptions.of(source("in", List.of()), processor("p", List.of()), node("out", SINK))),
+                        SampleDescriptions.of(source("in", List.of()), processor("p", List.of()), node("out", SINK))),
                 accepted(
                         "shape-empty-names",
-                        Descriptions.of(source("", List.of(""), ""), processor("", List.of(""), ""), sink("", ""))),
+                        SampleDescriptions.of(source("", List.of(""), ""), processor("", List.of(""), ""), sink("", ""))),
                 accepted(
                         "shape-repeated-elements",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 source("in", List.of("t2", "t1", "t2", "t0"), "z", "a", "z"),
                                 processor("a", List.of("s2", "s1", "s2")),
                                 processor("z", List.of("b", "a", "c")))),
                 accepted(
                         "shape-fields-of-other-node-types",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 node("in", SOURCE, "p").setSinkTopic("o").setStores(List.of("s")),
                                 node("p", PROCESSOR, "out").setSinkTopic("o").setSourceTopics(List.of("t")),
                                 node("out", SINK, "in")
@@ -63,32 +63,32 @@ final class ShapeScenarios {
                                         .setStores(List.of("s")))),
                 accepted(
                         "shape-unicode",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 source("quellе-日本語", List.of("тема", "トピック"), "Ünïcödé", "🎉"),
                                 processor("Ünïcödé", List.of("e\u0301", "\u00e9", "\u202eright"), "🎉"),
                                 sink("🎉", "👩‍👩‍👧\u200b"))),
                 accepted(
                         "shape-control-characters",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 source("a\nb\tc\u0000d\u001b[31m", List.of("\r\n"), "\u0007"),
                                 sink("\u0007", "<script>'\"\\${x}%s"))),
                 accepted(
                         "shape-huge-names",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 source("s".repeat(32_000), List.of("t".repeat(32_000)), "p".repeat(32_000)),
                                 processor("p".repeat(32_000), List.of("ü".repeat(16_000))))),
                 accepted(
                         "shape-pattern-source",
-                        Descriptions.of(source("in", List.of("orders-.*", "^(a|b)[0-9]+$"), "out"), sink("out", "o"))),
+                        SampleDescriptions.of(source("in", List.of("orders-.*", "^(a|b)[0-9]+$"), "out"), sink("out", "o"))),
                 accepted(
                         "shape-global-store",
-                        Descriptions.ofGlobalStore(
+                        SampleDescriptions.ofGlobalStore(
                                 source("global-in", List.of("products"), "update"),
                                 processor("update", List.of("products-by-id")))),
                 accepted("shape-global-stores-with-subtopologies", globalStores(20)),
                 accepted(
                         "shape-many-topics-and-stores",
-                        Descriptions.of(
+                        SampleDescriptions.of(
                                 source("in", names("topic-", 300), "p"),
                                 processor(
                                         "p",
@@ -97,11 +97,11 @@ final class ShapeScenarios {
     }
 
     private static Scenario accepted(String name, TopologyDescription description) {
-        return new Scenario(name, stage -> {
-            Member member = Member.of(stage, stage.group()).joined();
-            stage.expect(Errors.NONE.code(), member.push(description).errorCode());
-            member.beat();
-            Description.expect(Description.AVAILABLE, stage, stage.group());
+        return new Scenario(name, run -> {
+            ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+            run.expect(Errors.NONE.code(), member.push(description).errorCode());
+            member.heartbeat();
+            GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
         });
     }
 

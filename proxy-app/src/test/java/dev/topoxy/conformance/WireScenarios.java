@@ -23,29 +23,29 @@ final class WireScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                new Scenario("wire-api-versions-v4", stage -> apiVersions(stage, 4)),
-                new Scenario("wire-api-versions-v5", stage -> apiVersions(stage, 5)),
-                new Scenario("wire-heartbeat-push-and-describe-in-a-row", stage -> {
-                    RawClient client = stage.client();
-                    Member member = Member.of(stage, stage.group()).joined();
-                    client.send(Requests.heartbeat(stage.group(), member.id(), 1), 1);
-                    client.send(Requests.push(stage.group(), member.id(), 0, Descriptions.chain(50)), 0);
-                    client.send(Requests.heartbeat(stage.group(), member.id(), 2), 1);
-                    client.send(Requests.describe(stage.group()), 1);
-                    client.send(Requests.delete(stage.group()), 2);
+                new Scenario("wire-api-versions-v4", run -> apiVersions(run, 4)),
+                new Scenario("wire-api-versions-v5", run -> apiVersions(run, 5)),
+                new Scenario("wire-heartbeat-push-and-describe-in-a-row", run -> {
+                    RawClient client = run.client();
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    client.send(Requests.heartbeat(run.group(), member.id(), 1), 1);
+                    client.send(Requests.push(run.group(), member.id(), 0, SampleDescriptions.chain(50)), 0);
+                    client.send(Requests.heartbeat(run.group(), member.id(), 2), 1);
+                    client.send(Requests.describe(run.group()), 1);
+                    client.send(Requests.delete(run.group()), 2);
                     for (int version : List.of(1, 0, 1, 1, 2)) {
-                        stage.note(client.read().body(), version);
+                        run.record(client.read().body(), version);
                     }
                 }),
-                new Scenario("wire-push-while-a-slow-one-is-under-way", stage -> {
-                    String slow = stage.group("slow-");
-                    Member first = Member.of(stage, slow).joined();
-                    Member second = Member.of(stage, stage.group()).joined();
-                    stage.client().send(Requests.push(slow, first.id(), 0, Descriptions.small()), 0);
-                    stage.client().send(Requests.push(stage.group(), second.id(), 0, Descriptions.small()), 0);
-                    stage.note(stage.client().read().body(), 0);
-                    stage.note(stage.client().read().body(), 0);
-                    Description.of(stage, slow, stage.group());
+                new Scenario("wire-push-while-a-slow-one-is-under-way", run -> {
+                    String slow = run.group("slow-");
+                    ScenarioMember first = ScenarioMember.of(run, slow).joined();
+                    ScenarioMember second = ScenarioMember.of(run, run.group()).joined();
+                    run.client().send(Requests.push(slow, first.id(), 0, SampleDescriptions.small()), 0);
+                    run.client().send(Requests.push(run.group(), second.id(), 0, SampleDescriptions.small()), 0);
+                    run.record(run.client().read().body(), 0);
+                    run.record(run.client().read().body(), 0);
+                    GroupDescriptions.of(run, slow, run.group());
                 }),
                 newerVersion("wire-push-of-a-version-to-come", WireScenarios::push, 0),
                 newerVersion("wire-heartbeat-of-a-version-to-come", group -> Requests.join(group, "m"), 1),
@@ -53,22 +53,22 @@ final class WireScenarios {
                 truncated("wire-push-cut-short", WireScenarios::push, 0),
                 truncated("wire-heartbeat-cut-short", group -> Requests.join(group, "m"), 1),
                 truncated("wire-describe-cut-short", group -> Requests.describe(group), 1),
-                new Scenario("wire-push-with-bytes-behind", stage -> {
-                    byte[] frame = RawClient.frame(push(stage.group()), (short) 0, 1, "raw-client");
+                new Scenario("wire-push-with-bytes-behind", run -> {
+                    byte[] frame = RawClient.frame(push(run.group()), (short) 0, 1, "raw-client");
                     byte[] longer = Arrays.copyOf(frame, frame.length + 3);
                     ByteBuffer.wrap(longer).putInt(0, longer.length - Integer.BYTES);
-                    sendAndRecord(stage, longer);
+                    sendAndRecord(run, longer);
                 }),
-                new Scenario("wire-push-larger-than-the-limit", stage -> {
-                    Member member = Member.of(stage, stage.group()).joined();
-                    member.push(Descriptions.of(Descriptions.source(
+                new Scenario("wire-push-larger-than-the-limit", run -> {
+                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined();
+                    member.push(SampleDescriptions.of(SampleDescriptions.source(
                             "in", List.of("t".repeat(30_000)), names(LARGER_THAN_DEFAULT_LIMIT / 30_000))));
-                    member.beat();
+                    member.heartbeat();
                 }));
     }
 
     private static ApiMessage push(String group) {
-        return Requests.push(group, "nobody", 0, Descriptions.small());
+        return Requests.push(group, "nobody", 0, SampleDescriptions.small());
     }
 
     private static String[] names(int count) {
@@ -79,15 +79,15 @@ final class WireScenarios {
         return names;
     }
 
-    private static void apiVersions(Stage stage, int version) throws IOException {
-        ApiVersionsResponseData response = stage.client().apiVersions(version).as(ApiVersionsResponseData.class);
+    private static void apiVersions(ScenarioRun run, int version) throws IOException {
+        ApiVersionsResponseData response = run.client().apiVersions(version).as(ApiVersionsResponseData.class);
         ObjectNode ranges = Normalizer.JSON.createObjectNode();
         ranges.put("error", Errors.forCode(response.errorCode()).name());
         ranges.put("throttleTimeMs", response.throttleTimeMs());
         response.apiKeys()
                 .forEach(api ->
                         ranges.put(ApiKeys.forId(api.apiKey()).name, api.minVersion() + " to " + api.maxVersion()));
-        stage.note("ApiVersions v" + version, ranges);
+        run.record("ApiVersions v" + version, ranges);
     }
 
     @FunctionalInterface
@@ -96,31 +96,31 @@ final class WireScenarios {
     }
 
     private static Scenario newerVersion(String name, ToGroup to, int newest) {
-        return new Scenario(name, stage -> {
-            byte[] frame = RawClient.frame(to.request(stage.group()), (short) newest, 1, "raw-client");
+        return new Scenario(name, run -> {
+            byte[] frame = RawClient.frame(to.request(run.group()), (short) newest, 1, "raw-client");
             ByteBuffer.wrap(frame).putShort(VERSION_AT, (short) (newest + 1));
-            sendAndRecord(stage, frame);
+            sendAndRecord(run, frame);
         });
     }
 
     /** Sends a request whose frame ends before the message is complete. */
     private static Scenario truncated(String name, ToGroup to, int version) {
-        return new Scenario(name, stage -> {
-            byte[] frame = RawClient.frame(to.request(stage.group()), (short) version, 1, "raw-client");
+        return new Scenario(name, run -> {
+            byte[] frame = RawClient.frame(to.request(run.group()), (short) version, 1, "raw-client");
             byte[] shorter = Arrays.copyOf(frame, frame.length - 3);
             ByteBuffer.wrap(shorter).putInt(0, shorter.length - Integer.BYTES);
-            sendAndRecord(stage, shorter);
+            sendAndRecord(run, shorter);
         });
     }
 
-    private static void sendAndRecord(Stage stage, byte[] frame) throws IOException {
-        stage.client().sendBytes(frame);
+    private static void sendAndRecord(ScenarioRun run, byte[] frame) throws IOException {
+        run.client().sendBytes(frame);
         String seen;
         try {
-            seen = "response " + Arrays.toString(stage.client().readFrame());
+            seen = "response " + Arrays.toString(run.client().readFrame());
         } catch (EOFException | SocketException e) {
             seen = "connection closed";
         }
-        stage.note("bytes", seen);
+        run.record("bytes", seen);
     }
 }

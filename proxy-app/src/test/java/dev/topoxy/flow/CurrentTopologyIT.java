@@ -37,7 +37,7 @@ class CurrentTopologyIT {
     private static final byte NOT_STORED = 1;
     private static final byte AVAILABLE = 3;
 
-    private final KafkaCluster cluster = Brisk.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
+    private final KafkaCluster cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
     private ProxyProcess proxy;
 
     @BeforeEach
@@ -78,13 +78,13 @@ class CurrentTopologyIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap());
                 RawClient direct = RawClient.connect(cluster.bootstrap())) {
             RawMember old = RawMember.of(client, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             deleteDirectly(old);
 
             RawMember recreated = RawMember.older(direct, group, "new");
-            assertThat(recreated.join(Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             if (describedFirst) {
                 assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             }
@@ -95,12 +95,12 @@ class CurrentTopologyIT {
             assertThat(described.topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(requestedImmediately || throughProxy.beat().topologyDescriptionRequired())
                     .isTrue();
-            assertThat(throughProxy.push(Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(throughProxy.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             DescribedGroup after = client.describeGroup(group);
             assertThat(after.topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             assertThat(after.topologyDescription().toString())
-                    .contains(Brisk.OTHER_INPUT)
-                    .doesNotContain("'" + Brisk.INPUT + "'", "[" + Brisk.INPUT + "]");
+                    .contains(FastHeartbeatBroker.OTHER_INPUT)
+                    .doesNotContain("'" + FastHeartbeatBroker.INPUT + "'", "[" + FastHeartbeatBroker.INPUT + "]");
         }
     }
 
@@ -118,8 +118,8 @@ class CurrentTopologyIT {
         try (ProxyProcess storing = withStore(fileStore, directory)) {
             try (RawClient client = RawClient.connect(storing.bootstrap())) {
                 RawMember old = RawMember.of(client, group, "old");
-                old.join(Brisk.INPUT);
-                assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+                old.join(FastHeartbeatBroker.INPUT);
+                assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
                 assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
                 deleteDirectly(old);
             }
@@ -129,12 +129,12 @@ class CurrentTopologyIT {
             try (RawClient client = RawClient.connect(storing.bootstrap())) {
                 RawMember first =
                         olderClient ? RawMember.older(client, group, "first") : RawMember.of(client, group, "first");
-                assertThat(first.join(Brisk.INPUT).errorCode()).isZero();
+                assertThat(first.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
                 assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
 
                 RawMember newer = RawMember.of(client, group, "newer");
-                newer.join(Brisk.INPUT);
-                assertThat(newer.push(Brisk.INPUT).errorCode()).isZero();
+                newer.join(FastHeartbeatBroker.INPUT);
+                assertThat(newer.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
                 assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             }
         }
@@ -150,13 +150,13 @@ class CurrentTopologyIT {
                 RawClient toOne = RawClient.connect(one.bootstrap());
                 RawClient toOther = RawClient.connect(other.bootstrap())) {
             RawMember old = RawMember.of(toOne, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             Awaitility.await().until(() -> toOther.describeGroup(group).topologyDescriptionStatus() == AVAILABLE);
             deleteDirectly(old);
 
             assertThat(RawMember.older(toOther, group, "first")
-                            .join(Brisk.INPUT)
+                            .join(FastHeartbeatBroker.INPUT)
                             .errorCode())
                     .isZero();
 
@@ -176,16 +176,16 @@ class CurrentTopologyIT {
         String group = "recreated-through-the-proxy";
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember old = RawMember.of(client, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             deleteDirectly(old);
 
             RawMember recreated = RawMember.of(client, group, "new");
 
-            assertThat(recreated.join(Brisk.OTHER_INPUT).topologyDescriptionRequired())
+            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).topologyDescriptionRequired())
                     .isTrue();
             assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            assertThat(recreated.push(Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(recreated.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }
@@ -197,7 +197,7 @@ class CurrentTopologyIT {
                 RawClient toFirst = RawClient.connect(first.bootstrap());
                 RawClient toSecond = RawClient.connect(second.bootstrap())) {
             RawMember member = RawMember.of(toFirst, "of-two-proxies", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
             member.over(toSecond).beat();
             toSecond.describeGroup("of-two-proxies");
             toFirst.describeGroup("of-two-proxies");

@@ -47,7 +47,7 @@ class HeapLimitsIT {
 
     @BeforeAll
     static void start() {
-        cluster = Brisk.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
+        cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         proxy = ProxyProcess.inFrontOf(
                 cluster.bootstrap(), Workspace.target("logs").resolve("heap-limits-proxy.log"));
     }
@@ -62,7 +62,7 @@ class HeapLimitsIT {
         assertThat(proxy.jvm().isAlive()).as(proxy.jvm().logTail()).isTrue();
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             assertThat(RawMember.of(client, "afterwards", "member")
-                            .join(Brisk.INPUT)
+                            .join(FastHeartbeatBroker.INPUT)
                             .errorCode())
                     .isZero();
         }
@@ -74,7 +74,7 @@ class HeapLimitsIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             for (String group : groups) {
                 RawMember member = RawMember.of(client, group, "member");
-                member.join(Brisk.INPUT);
+                member.join(FastHeartbeatBroker.INPUT);
                 assertThat(member.push(largeDescription(group)).errorCode()).isZero();
             }
         }
@@ -92,8 +92,8 @@ class HeapLimitsIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             for (String group : groups) {
                 RawMember member = RawMember.of(client, group, "member");
-                member.join(Brisk.INPUT);
-                assertThat(member.push(Brisk.INPUT).errorCode()).isZero();
+                member.join(FastHeartbeatBroker.INPUT);
+                assertThat(member.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             }
         }
         assertDescribed(groups);
@@ -122,7 +122,7 @@ class HeapLimitsIT {
                 open.add(client);
                 for (int i = 0; i < 6; i++) {
                     RawMember member = RawMember.of(client, "long-ids-" + connection, longId + i);
-                    assertThat(member.join(Brisk.INPUT).errorCode()).isZero();
+                    assertThat(member.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
                 }
             }
         } finally {
@@ -137,18 +137,18 @@ class HeapLimitsIT {
     void one_request_can_look_up_the_coordinators_of_200000_groups() throws Exception {
         List<String> groups = IntStream.range(0, 200_000).mapToObj(i -> "g" + i).toList();
         try (KafkaCluster fresh = KafkaCluster.start(KafkaArtifacts.V4_3);
-                ProxyProcess itsProxy = ProxyProcess.inFrontOf(
+                ProxyProcess dedicatedProxy = ProxyProcess.inFrontOf(
                         fresh.bootstrap(), Workspace.target("logs").resolve("coordinators-proxy.log"));
-                RawClient client = RawClient.connect(itsProxy.bootstrap())) {
+                RawClient client = RawClient.connect(dedicatedProxy.bootstrap())) {
             Coordinators.awaitReady(fresh);
             FindCoordinatorResponseData found = client.call(
                             new FindCoordinatorRequestData().setCoordinatorKeys(groups), 4)
                     .as(FindCoordinatorResponseData.class);
 
-            String ofProxy = itsProxy.bootstrap().replaceAll(":.*", "");
+            String proxyHost = dedicatedProxy.bootstrap().replaceAll(":.*", "");
             assertThat(found.coordinators())
                     .hasSize(groups.size())
-                    .allMatch(each -> each.host().equals(ofProxy));
+                    .allMatch(each -> each.host().equals(proxyHost));
         }
     }
 
@@ -158,7 +158,7 @@ class HeapLimitsIT {
         List<RawClient> open = new ArrayList<>();
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember member = RawMember.of(client, "beside-costly-requests", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
             TopologyDescription large = largeDescription("the same again");
             for (int i = 0; i < 50; i++) {
                 RawClient unauthenticated = RawClient.connect(proxy.bootstrap());

@@ -41,7 +41,7 @@ class MaxBytesIT {
 
     @BeforeAll
     static void start() {
-        cluster = Brisk.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
+        cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         proxy = ProxyProcess.inFrontOf(
                 cluster.bootstrap(), Workspace.target("logs").resolve("max-bytes-proxy.log"));
     }
@@ -55,7 +55,7 @@ class MaxBytesIT {
     void a_description_at_the_size_limit_is_accepted_but_not_one_byte_more() throws Exception {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember member = RawMember.of(client, "at-the-limit", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
 
             var above = member.push(ofBytes(DEFAULT_LIMIT + 1));
             var at = member.push(ofBytes(DEFAULT_LIMIT));
@@ -70,15 +70,15 @@ class MaxBytesIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember large = RawMember.of(client, "too-large", "member");
             RawMember small = RawMember.of(client, "small-enough", "member");
-            boolean requestedFirst = large.join(Brisk.INPUT).topologyDescriptionRequired();
+            boolean requestedFirst = large.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired();
 
             assertRejected(large.push(ofBytes(400_000)), 400_000);
 
             assertThat(requestedFirst).isTrue();
             assertThat(large.beat().topologyDescriptionRequired()).isFalse();
-            assertThat(small.join(Brisk.INPUT).topologyDescriptionRequired()).isTrue();
+            assertThat(small.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired()).isTrue();
             assertThat(RawMember.of(client, "too-large", "second")
-                            .join(Brisk.INPUT)
+                            .join(FastHeartbeatBroker.INPUT)
                             .topologyDescriptionRequired())
                     .isFalse();
         }
@@ -88,7 +88,7 @@ class MaxBytesIT {
     void a_push_of_90_megabytes_is_rejected_without_buffering_it() throws Exception {
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember member = RawMember.of(client, "flood", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
             TopologyDescription flood = ofBytes(NINETY_MEGABYTES);
             // This request warms up the JVM and the read buffers before the measurement.
             assertRejected(member.push(ofBytes(2_000_000)), 2_000_000);
@@ -112,7 +112,7 @@ class MaxBytesIT {
                         "0");
                 RawClient client = RawClient.connect(unlimited.bootstrap())) {
             RawMember member = RawMember.of(client, "unlimited", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
 
             assertThat(member.push(ofBytes(1_000_000)).errorCode()).isZero();
         }
@@ -137,7 +137,7 @@ class MaxBytesIT {
 
             assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
             assertThat(RawMember.of(client, "after-the-bomb", "member")
-                            .join(Brisk.INPUT)
+                            .join(FastHeartbeatBroker.INPUT)
                             .errorCode())
                     .isZero();
         }

@@ -55,7 +55,7 @@ class NativeModeIT {
             byte direct,
             @TempDir Path directory)
             throws Exception {
-        KafkaCluster cluster = Brisk.prepared(
+        KafkaCluster cluster = FastHeartbeatBroker.prepared(
                 brokerHasPlugin ? SharedBrokers.nativeWithPlugin() : SharedBrokers.of(KafkaArtifacts.V4_4));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = ProxyConfigFile.write(directory, "main", cluster.bootstrap(), listen, Map.of("native", mode));
@@ -66,9 +66,9 @@ class NativeModeIT {
                 RawClient atBroker = RawClient.connect(cluster.bootstrap())) {
             client.apiVersions(4);
             RawMember member = RawMember.of(client, group, "member");
-            assertThat(member.join(Brisk.INPUT).topologyDescriptionRequired()).isEqualTo(requested);
+            assertThat(member.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired()).isEqualTo(requested);
 
-            assertThat(Errors.forCode(member.push(Brisk.INPUT).errorCode())).isEqualTo(pushed);
+            assertThat(Errors.forCode(member.push(FastHeartbeatBroker.INPUT).errorCode())).isEqualTo(pushed);
 
             assertThat(status(client, group)).isEqualTo(throughProxy);
             assertThat(status(atBroker, group)).isEqualTo(direct);
@@ -79,7 +79,7 @@ class NativeModeIT {
     @Test
     void a_stored_description_is_served_until_the_plugin_of_the_broker_has_one(@TempDir Path directory)
             throws Exception {
-        KafkaCluster cluster = Brisk.prepared(SharedBrokers.nativeWithPlugin());
+        KafkaCluster cluster = FastHeartbeatBroker.prepared(SharedBrokers.nativeWithPlugin());
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path log = Workspace.target("logs").resolve("stored-before-upgrade-proxy.log");
         String group = "stored-before-upgrade";
@@ -91,8 +91,8 @@ class NativeModeIT {
         try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, log);
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember member = RawMember.of(client, group, "before");
-            member.join(Brisk.INPUT);
-            assertThat(member.push(Brisk.INPUT).errorCode()).isZero();
+            member.join(FastHeartbeatBroker.INPUT);
+            assertThat(member.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             member.leave();
         }
         before.put("native", "auto");
@@ -104,14 +104,14 @@ class NativeModeIT {
             assertThat(status(client, group)).isEqualTo(AVAILABLE);
 
             RawMember member = RawMember.of(client, group, "after");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
             assertThat(status(client, group)).isEqualTo(AVAILABLE);
-            assertThat(member.push(Brisk.INPUT, Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(member.push(FastHeartbeatBroker.INPUT, FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             assertThat(client.describeGroup(group)).isEqualTo(atBroker.describeGroup(group));
             member.leave();
 
             deleteThrough(client, group);
-            RawMember.older(client, group, "of-a-new-group").join(Brisk.INPUT);
+            RawMember.older(client, group, "of-a-new-group").join(FastHeartbeatBroker.INPUT);
             assertThat(status(client, group)).isEqualTo(NOT_STORED);
         }
     }

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 class PluginDispatchIT {
 
     /** Longer than the five seconds of the plugin, and twice the session timeout. */
-    private static final int BEATS_EACH_HALF_SECOND = 12;
+    private static final int HEARTBEAT_COUNT = 12;
 
     private static KafkaCluster cluster;
     private static RecordingPluginProxy proxy;
 
     @BeforeAll
     static void start() {
-        cluster = Brisk.cluster();
+        cluster = FastHeartbeatBroker.cluster();
         // The timeout must be longer than two consecutive pushes.
         proxy = RecordingPluginProxy.inFrontOf(
                 cluster.bootstrap(), Map.of("plugin.threads", "1", "plugin.queue", "1", "plugin.timeout.ms", "30000"));
@@ -53,20 +53,20 @@ class PluginDispatchIT {
             int epoch = member.beat().memberEpoch();
             long start = System.nanoTime();
 
-            member.sendPush(RawMember.describing(Brisk.INPUT));
-            for (int i = 0; i < BEATS_EACH_HALF_SECOND; i++) {
+            member.sendPush(RawMember.describing(FastHeartbeatBroker.INPUT));
+            for (int i = 0; i < HEARTBEAT_COUNT; i++) {
                 member.sendBeat();
                 assertThat(members(admin, group)).containsExactly("member");
                 pause(start, i + 1);
             }
             StreamsGroupTopologyDescriptionUpdateResponseData pushed = member.readPush();
-            List<StreamsGroupHeartbeatResponseData> beats = new ArrayList<>();
-            for (int i = 0; i < BEATS_EACH_HALF_SECOND; i++) {
-                beats.add(member.readBeat());
+            List<StreamsGroupHeartbeatResponseData> heartbeats = new ArrayList<>();
+            for (int i = 0; i < HEARTBEAT_COUNT; i++) {
+                heartbeats.add(member.readBeat());
             }
 
             assertThat(pushed.errorCode()).isZero();
-            assertThat(beats).allMatch(beat -> beat.errorCode() == 0 && beat.memberEpoch() == epoch);
+            assertThat(heartbeats).allMatch(beat -> beat.errorCode() == 0 && beat.memberEpoch() == epoch);
             assertThat(members(admin, group)).containsExactly("member");
         }
     }
@@ -77,7 +77,7 @@ class PluginDispatchIT {
             RawMember member = settled(RawMember.of(client, "slow-and-many", "member"));
 
             for (int i = 0; i < 3; i++) {
-                member.sendPush(RawMember.describing(Brisk.INPUT));
+                member.sendPush(RawMember.describing(FastHeartbeatBroker.INPUT));
             }
 
             assertThat(member.readPush().errorCode()).isZero();
@@ -95,11 +95,11 @@ class PluginDispatchIT {
         try (RawClient other = RawClient.connect(proxy.bootstrap())) {
             try (RawClient client = RawClient.connect(proxy.bootstrap())) {
                 RawMember first = settled(RawMember.of(client, group, "first"));
-                first.sendPush(RawMember.describing(Brisk.INPUT));
+                first.sendPush(RawMember.describing(FastHeartbeatBroker.INPUT));
                 Awaitility.await().until(() -> !proxy.record("set", group).isEmpty());
             }
             RawMember second = RawMember.of(other, group, "second");
-            assertThat(second.join(Brisk.INPUT).errorCode()).isZero();
+            assertThat(second.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
 
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
@@ -110,17 +110,17 @@ class PluginDispatchIT {
 
     @Test
     void a_plugin_has_a_separate_class_loader_and_is_closed_when_the_proxy_stops() {
-        try (RecordingPluginProxy brief = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of())) {
+        try (RecordingPluginProxy shortLived = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of())) {
             // The proxy must close the plugin even if it is stopped immediately after the start.
-            brief.process().stop();
+            shortLived.process().stop();
 
-            assertThat(brief.record()).containsExactly("configure contextLoader=true ownLoader=true", "close");
+            assertThat(shortLived.record()).containsExactly("configure contextLoader=true ownLoader=true", "close");
         }
     }
 
     /** Joins the group and waits until its epoch no longer changes. */
     private static RawMember settled(RawMember member) throws Exception {
-        int epoch = member.join(Brisk.INPUT).memberEpoch();
+        int epoch = member.join(FastHeartbeatBroker.INPUT).memberEpoch();
         for (int next = member.beat().memberEpoch();
                 next != epoch;
                 next = member.beat().memberEpoch()) {

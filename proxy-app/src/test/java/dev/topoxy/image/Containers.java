@@ -68,7 +68,7 @@ final class Containers implements AutoCloseable {
                             brokers: {ports: %d-%d, node.id.first: 1}
                         """.formatted(ADMIN_PORT, port, port, port + 1, port + 1))
                 .withExposedPorts(ADMIN_PORT, port, port + 1)
-                .withCreateContainerCmdModifier(command -> confine(Objects.requireNonNull(command.getHostConfig())))
+                .withCreateContainerCmdModifier(command -> harden(Objects.requireNonNull(command.getHostConfig())))
                 .waitingFor(Wait.forHttp("/readyz").forPort(ADMIN_PORT).withStartupTimeout(TIMEOUT));
         // The ports are advertised to clients, so they must be the same outside of the container.
         topoxy.setPortBindings(List.of(published(port), published(port + 1)));
@@ -79,7 +79,7 @@ final class Containers implements AutoCloseable {
     }
 
     /** Applies strict security settings: a read-only file system and no capabilities. */
-    private static void confine(HostConfig host) {
+    private static void harden(HostConfig host) {
         host.withReadonlyRootfs(true).withCapDrop(Capability.ALL).withSecurityOpts(List.of("no-new-privileges:true"));
     }
 
@@ -97,7 +97,7 @@ final class Containers implements AutoCloseable {
     }
 
     /** Returns the reason why the image cannot be tested on this machine, or an empty result. */
-    static Optional<String> obstacle() throws IOException {
+    static Optional<String> skipReason() throws IOException {
         if (!DockerClientFactory.instance().isDockerAvailable()) {
             return Optional.of("no Docker engine is found");
         }

@@ -20,9 +20,9 @@ class ImageIT {
 
     @Test
     void a_container_returns_the_same_topology_as_a_native_broker_and_stops_gracefully() throws Exception {
-        Optional<String> obstacle = Containers.obstacle();
-        obstacle.ifPresent(reason -> System.out.println("Skipped the test of the image: " + reason));
-        assumeTrue(obstacle.isEmpty());
+        Optional<String> skipReason = Containers.skipReason();
+        skipReason.ifPresent(reason -> System.out.println("Skipped the test of the image: " + reason));
+        assumeTrue(skipReason.isEmpty());
         try (Containers containers = Containers.start()) {
             assertThat(topology(containers.bootstrap())).isEqualTo(NativeTopology.text());
 

@@ -35,7 +35,7 @@ class AddressSettingsIT {
             assertThat(nodesSeenAt(proxy.bootstrap()))
                     .containsExactlyInAnyOrderEntriesOf(
                             Map.of(1, "127.0.0.1:" + (port + 2), 5, "127.0.0.1:" + (port + 1)));
-            assertThatLeadersAreWrittenTo(proxy, "port-map", List.of(1, 5));
+            assertCanProduceTo(proxy, "port-map", List.of(1, 5));
             assertNode4711IsLoggedOnce(proxy);
         }
     }
@@ -49,7 +49,7 @@ class AddressSettingsIT {
             assertThat(nodesSeenAt(proxy.bootstrap()))
                     .containsExactlyInAnyOrderEntriesOf(
                             Map.of(1, "127.0.0.1:" + (port + 1), 5, "127.0.0.1:" + (port + 5)));
-            assertThatLeadersAreWrittenTo(proxy, "port-range", List.of(5, 1));
+            assertCanProduceTo(proxy, "port-range", List.of(5, 1));
             assertNode4711IsLoggedOnce(proxy);
         }
     }
@@ -103,7 +103,7 @@ class AddressSettingsIT {
         }
     }
 
-    private void assertThatLeadersAreWrittenTo(CheckedProxy proxy, String topic, List<Integer> leaders)
+    private void assertCanProduceTo(CheckedProxy proxy, String topic, List<Integer> leaders)
             throws Exception {
         write(proxy.bootstrap(), topic, leaders);
         for (int partition = 0; partition < leaders.size(); partition++) {

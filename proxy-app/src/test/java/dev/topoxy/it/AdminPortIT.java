@@ -118,7 +118,7 @@ class AdminPortIT {
             assertThat(get("clusters/main/lineage/drawing").body())
                     .contains("\"a:bookshop\"", "\"a:audit\"", "\"t:bookshop-order-totals\"");
             assertUnchangedIsNotSentAgain("clusters/main/groups/bookshop/drawing");
-            assertAllMetricsAreThere();
+            assertAllMetricsExist();
         }
     }
 
@@ -185,7 +185,7 @@ class AdminPortIT {
      * Checks that all metrics exist, except for events that have not occurred: TLS, rejected connections and rejected
      * pushes.
      */
-    private void assertAllMetricsAreThere() throws Exception {
+    private void assertAllMetricsExist() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
                 .build();
         String metrics =

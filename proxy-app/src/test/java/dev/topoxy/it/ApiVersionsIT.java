@@ -29,13 +29,13 @@ class ApiVersionsIT {
         KafkaCluster cluster = SharedBrokers.of(version);
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "api-versions-" + version)) {
             for (int requestVersion = 0; requestVersion <= NEWEST; requestVersion++) {
-                ApiVersionsResponseData direct = ask(cluster.bootstrap(), requestVersion);
+                ApiVersionsResponseData direct = apiVersions(cluster.bootstrap(), requestVersion);
                 Map<Short, String> expected = ranges(direct);
                 if (direct.errorCode() == 0) {
                     expected.putAll(Map.of((short) 88, "0-1", (short) 89, "0-1", (short) 93, "0-0"));
                 }
 
-                assertThatSame(direct, expected, ask(proxy.bootstrap(), requestVersion));
+                assertEqualExceptEpoch(direct, expected, apiVersions(proxy.bootstrap(), requestVersion));
             }
         }
     }
@@ -45,9 +45,9 @@ class ApiVersionsIT {
         KafkaCluster cluster = SharedBrokers.nativeWithPlugin();
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "api-versions-native")) {
             for (int requestVersion = 0; requestVersion <= NEWEST; requestVersion++) {
-                ApiVersionsResponseData direct = ask(cluster.bootstrap(), requestVersion);
+                ApiVersionsResponseData direct = apiVersions(cluster.bootstrap(), requestVersion);
 
-                assertThatSame(direct, ranges(direct), ask(proxy.bootstrap(), requestVersion));
+                assertEqualExceptEpoch(direct, ranges(direct), apiVersions(proxy.bootstrap(), requestVersion));
             }
         }
     }
@@ -74,7 +74,7 @@ class ApiVersionsIT {
         }
     }
 
-    static ApiVersionsResponseData ask(String address, int version) throws IOException {
+    static ApiVersionsResponseData apiVersions(String address, int version) throws IOException {
         try (RawClient client = RawClient.connect(address)) {
             return client.apiVersions(version).as(ApiVersionsResponseData.class);
         }
@@ -87,7 +87,7 @@ class ApiVersionsIT {
     }
 
     /** Compares two responses, except for the epoch of the features, which increases over time. */
-    static void assertThatSame(
+    static void assertEqualExceptEpoch(
             ApiVersionsResponseData direct, Map<Short, String> ranges, ApiVersionsResponseData proxied) {
         assertThat(ranges(proxied)).isEqualTo(ranges);
         assertThat(proxied.errorCode()).isEqualTo(direct.errorCode());

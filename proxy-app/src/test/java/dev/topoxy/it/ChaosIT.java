@@ -98,7 +98,7 @@ class ChaosIT {
                 int committed = transactions.stop();
                 group.get(0).awaitAll(PARTITIONS, committed);
                 assertComplete(bootstrap, List.of(app, another), written, committed);
-                assertThat(warnings.ofGaps()).isEmpty();
+                assertThat(warnings.aboutGaps()).isEmpty();
                 System.out.printf(
                         "Chaos of %d s with seed %d%s: %s; checked per partition of %d: %d numbers, %d sums, %d in"
                                 + " transactions; none lost, none duplicated, all in order; resent after a rejected"
@@ -111,7 +111,7 @@ class ChaosIT {
                         written,
                         written,
                         committed,
-                        warnings.repeatsOutOfOrder());
+                        warnings.outOfOrderRetries());
             } finally {
                 group.forEach(NumberedReader::close);
             }

@@ -27,7 +27,7 @@ final class ClientSockets implements AutoCloseable {
 
     static ClientSockets watch() {
         ClientSockets sockets = new ClientSockets();
-        sockets.observer.scheduleAtFixedRate(sockets::look, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+        sockets.observer.scheduleAtFixedRate(sockets::sample, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
         return sockets;
     }
 
@@ -36,13 +36,13 @@ final class ClientSockets implements AutoCloseable {
         return Set.copyOf(remotePorts);
     }
 
-    private void look() {
+    private void sample() {
         try {
-            Set<String> own = ownInodes();
+            Set<String> socketInodes = ownInodes();
             for (String table : List.of("tcp", "tcp6")) {
                 for (String line : Files.readAllLines(Path.of("/proc/self/net", table))) {
                     String[] fields = line.strip().split("\\s+", -1);
-                    if (fields.length > INODE && own.contains(fields[INODE])) {
+                    if (fields.length > INODE && socketInodes.contains(fields[INODE])) {
                         String address = fields[REMOTE_ADDRESS];
                         remotePorts.add(Integer.parseInt(address.substring(address.indexOf(':') + 1), 16));
                     }

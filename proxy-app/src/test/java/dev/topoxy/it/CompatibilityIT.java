@@ -51,9 +51,9 @@ class CompatibilityIT {
         private final String text;
         private final String groupProtocol;
 
-        Broker(String version, String besides, String groupProtocol) {
+        Broker(String version, String labelSuffix, String groupProtocol) {
             this.version = version;
-            this.text = version + besides;
+            this.text = version + labelSuffix;
             this.groupProtocol = groupProtocol;
         }
 
@@ -134,10 +134,10 @@ class CompatibilityIT {
 
     private String shown(Broker broker, Admin tool, String admin, String group) throws Exception {
         String state = state(admin, group);
-        boolean toolKnows = broker.groupProtocol.equals("streams")
+        boolean toolSupported = broker.groupProtocol.equals("streams")
                 && NativeTopology.describe(tool, group).topologyDescriptionStatus()
                         == StreamsGroupTopologyDescriptionStatus.AVAILABLE;
-        if (toolKnows) {
+        if (toolSupported) {
             return state.equals("stored") ? "description" : "the broker's description";
         }
         return state.isEmpty() ? "passes through" : state;

@@ -151,7 +151,7 @@ class HostileClientsIT {
     }
 
     /** Attacks a new proxy while normal clients use it, and checks afterwards that it has released all resources. */
-    private Result attack(String name, List<Attack> attacks, int atATime, Predicate<Duration> isEnough)
+    private Result attack(String name, List<Attack> attacks, int concurrency, Predicate<Duration> isEnough)
             throws Exception {
         String controlName = name + "-control";
         String controlAdmin = "127.0.0.1:" + FreePorts.one();
@@ -165,12 +165,12 @@ class HostileClientsIT {
             report("before the attacks", clients, control);
 
             Attacks attack = new Attacks(new Target(proxy.bootstrap(), admin, LARGE_TOPIC), proxy.jvm()::isAlive);
-            attack.run(attacks, atATime, isEnough);
-            List<Probe.Figures> during = report("during the attacks", clients, control);
+            attack.run(attacks, concurrency, isEnough);
+            List<Probe.Statistics> during = report("during the attacks", clients, control);
             assertThat(proxy.jvm().isAlive()).as(proxy.jvm().logTail()).isTrue();
             assertThat(during)
                     .as("clients that waited for more than " + LONGEST_WAIT)
-                    .filteredOn(figures -> figures.longestWait().compareTo(LONGEST_WAIT) > 0)
+                    .filteredOn(statistics -> statistics.longestWait().compareTo(LONGEST_WAIT) > 0)
                     .isEmpty();
             assertThat(Files.readAllLines(proxy.jvm().log())).noneMatch(line -> line.contains(" ERROR "));
             Scrape metrics = Scrape.of(admin);
@@ -179,21 +179,21 @@ class HostileClientsIT {
             Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(this::assertHeapSharesAreFree);
             report("during the cleanup", clients, control);
             TimeUnit.SECONDS.sleep(QUIET_SECONDS);
-            List<Probe.Figures> afterwards = report("after the attacks", clients, control);
-            assertThat(afterwards).allMatch(figures -> figures.successes() > 0);
+            List<Probe.Statistics> afterwards = report("after the attacks", clients, control);
+            assertThat(afterwards).allMatch(statistics -> statistics.successes() > 0);
             clients.assertComplete();
             return new Result(attack.outcomes(), metrics);
         }
     }
 
     /** Prints the latencies since the last report, and returns those of the attacked proxy. */
-    private static List<Probe.Figures> report(String when, NormalClients clients, @Nullable NormalClients control) {
-        List<Probe.Figures> figures = clients.figures();
-        figures.forEach(each -> System.out.println(when + ": " + each));
+    private static List<Probe.Statistics> report(String when, NormalClients clients, @Nullable NormalClients control) {
+        List<Probe.Statistics> statistics = clients.statistics();
+        statistics.forEach(each -> System.out.println(when + ": " + each));
         if (control != null) {
-            control.figures().forEach(each -> System.out.println(when + ", control: " + each));
+            control.statistics().forEach(each -> System.out.println(when + ", control: " + each));
         }
-        return figures;
+        return statistics;
     }
 
     private ProxyProcess start(String name, String admin) throws IOException {

@@ -45,7 +45,7 @@ final class NormalClients implements AutoCloseable {
     private final StreamsApp app;
     private final NumberedProducer producer;
     private final NumberedReader reader;
-    private final KafkaProducer<byte[], byte[]> pulse;
+    private final KafkaProducer<byte[], byte[]> probeProducer;
     private final Admin direct;
     private final List<Probe> probes;
 
@@ -53,23 +53,23 @@ final class NormalClients implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.numbers = name + "-numbers";
         this.sums = name + "-sums";
-        String pulses = name + "-pulses";
+        String probeTopic = name + "-pulses";
         cluster.createTopics(PARTITIONS, numbers, sums);
-        cluster.createTopics(1, pulses);
+        cluster.createTopics(1, probeTopic);
         direct = cluster.admin();
         app = RunningSums.start(bootstrap, name + "-app", numbers, sums);
         producer = NumberedProducer.idempotent(bootstrap, numbers, PARTITIONS);
         reader = NumberedReader.group(bootstrap, numbers, 1).get(0);
-        pulse = new KafkaProducer<>(
+        probeProducer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
         probes = List.of(
                 Probe.start(
                         "produce",
                         PAUSE,
-                        () -> pulse.send(new ProducerRecord<>(pulses, new byte[100]))
+                        () -> probeProducer.send(new ProducerRecord<>(probeTopic, new byte[100]))
                                 .get()),
-                Probe.start("consume", PAUSE, rising(reader::count)),
-                Probe.start("exactly-once sums", PAUSE, rising(this::countSums)),
+                Probe.start("consume", PAUSE, awaitIncrease(reader::count)),
+                Probe.start("exactly-once sums", PAUSE, awaitIncrease(this::countSums)),
                 Probe.start("start application", LONG_PAUSE, () -> startApplication(name + "-started")),
                 Probe.start("describe topology", LONG_PAUSE, () -> describe(name + "-app")),
                 Probe.start("/livez", LONG_PAUSE, () -> checkLiveness(admin)));
@@ -85,7 +85,7 @@ final class NormalClients implements AutoCloseable {
     static NormalClients start(KafkaCluster cluster, String bootstrap, String admin, String name) {
         NormalClients clients = new NormalClients(cluster, bootstrap, admin, name);
         clients.producer.awaitProgress(2_000);
-        clients.figures();
+        clients.statistics();
         return clients;
     }
 
@@ -94,7 +94,7 @@ final class NormalClients implements AutoCloseable {
     }
 
     /** Returns a step that waits until the count has increased. */
-    private static Probe.Step rising(Count count) {
+    private static Probe.Step awaitIncrease(Count count) {
         long[] last = {0};
         return () -> {
             long now = count.get();
@@ -160,8 +160,8 @@ final class NormalClients implements AutoCloseable {
     }
 
     /** Returns the waiting times since the last call. */
-    List<Probe.Figures> figures() {
-        return probes.stream().map(Probe::figures).toList();
+    List<Probe.Statistics> statistics() {
+        return probes.stream().map(Probe::statistics).toList();
     }
 
     /** Stops the producer, and checks that no record is lost, duplicated or out of order. */
@@ -178,7 +178,7 @@ final class NormalClients implements AutoCloseable {
     @Override
     public void close() {
         probes.forEach(Probe::close);
-        pulse.close(Duration.ofSeconds(1));
+        probeProducer.close(Duration.ofSeconds(1));
         producer.close();
         reader.close();
         app.close();

@@ -119,12 +119,12 @@ final class NumberedProducer implements AutoCloseable {
 
     /** Waits until this many additional records are acknowledged. */
     void awaitProgress(int records) {
-        int goal = acknowledged.get() + records;
+        int target = acknowledged.get() + records;
         Awaitility.await().atMost(Duration.ofSeconds(90)).until(() -> {
             if (work.isCompletedExceptionally()) {
                 work.join();
             }
-            return failure.isCompletedExceptionally() || acknowledged.get() >= goal;
+            return failure.isCompletedExceptionally() || acknowledged.get() >= target;
         });
         failure.getNow(null);
     }

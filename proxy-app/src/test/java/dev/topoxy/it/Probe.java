@@ -21,7 +21,7 @@ final class Probe implements AutoCloseable {
      * @param failures number of failures by their reason
      * @param longestWait longest time without a success
      */
-    record Figures(
+    record Statistics(
             String name,
             int successes,
             Map<String, Integer> failures,
@@ -96,10 +96,10 @@ final class Probe implements AutoCloseable {
     }
 
     /** Returns the figures since the last call. */
-    synchronized Figures figures() {
+    synchronized Statistics statistics() {
         endWait();
         long[] sorted = nanos.build().sorted().toArray();
-        Figures figures = new Figures(
+        Statistics statistics = new Statistics(
                 name,
                 sorted.length,
                 failures,
@@ -109,7 +109,7 @@ final class Probe implements AutoCloseable {
         nanos = LongStream.builder();
         failures = new TreeMap<>();
         longestWait = 0;
-        return figures;
+        return statistics;
     }
 
     private static double quantileMs(long[] sorted, double quantile) {

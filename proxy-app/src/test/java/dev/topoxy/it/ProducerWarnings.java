@@ -37,17 +37,17 @@ final class ProducerWarnings extends AppenderBase<ILoggingEvent> implements Auto
      * first of several pending batches, for example because it has just become the leader, it also rejects the batches
      * after it.
      */
-    List<String> ofGaps() {
+    List<String> aboutGaps() {
         return seen.stream()
                 .filter(ProducerWarnings::isOutOfOrder)
-                .filter(line -> !isRepeated(line))
+                .filter(line -> !isRetried(line))
                 .toList();
     }
 
     /** Returns the number of batches that were rejected because of an earlier batch, and sent again. */
-    long repeatsOutOfOrder() {
+    long outOfOrderRetries() {
         return seen.stream()
-                .filter(line -> isOutOfOrder(line) && isRepeated(line))
+                .filter(line -> isOutOfOrder(line) && isRetried(line))
                 .count();
     }
 
@@ -55,7 +55,7 @@ final class ProducerWarnings extends AppenderBase<ILoggingEvent> implements Auto
         return line.contains("OUT_OF_ORDER_SEQUENCE") || line.contains("OutOfOrderSequence");
     }
 
-    private static boolean isRepeated(String line) {
+    private static boolean isRetried(String line) {
         return line.contains(", retrying (");
     }
 

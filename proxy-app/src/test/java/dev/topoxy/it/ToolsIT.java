@@ -72,13 +72,13 @@ class ToolsIT {
                 "retention.ms=12345");
 
         inParallel(
-                () -> assertThat(same(KafkaTools.TOPICS, "--describe", "--topic", TOPIC))
+                () -> assertThat(assertSameOutput(KafkaTools.TOPICS, "--describe", "--topic", TOPIC))
                         .contains("PartitionCount: 3"),
-                () -> assertThat(same(KafkaTools.ACLS, "--list", "--topic", TOPIC))
+                () -> assertThat(assertSameOutput(KafkaTools.ACLS, "--list", "--topic", TOPIC))
                         .contains("User:alice"),
-                () -> assertThat(same(CONFIGS, "--describe", "--entity-type", "topics", "--entity-name", TOPIC))
+                () -> assertThat(assertSameOutput(CONFIGS, "--describe", "--entity-type", "topics", "--entity-name", TOPIC))
                         .contains("retention.ms=12345"),
-                () -> same(GROUPS, "--list"));
+                () -> assertSameOutput(GROUPS, "--list"));
     }
 
     @Test
@@ -100,7 +100,7 @@ class ToolsIT {
 
         assertThat(written).contains(records + " records sent");
         assertThat(count("perf", 3)).isEqualTo(RECORDS);
-        String group = same(KafkaTools.CONSUMER_GROUPS, "--describe", "--group", "perf-group");
+        String group = assertSameOutput(KafkaTools.CONSUMER_GROUPS, "--describe", "--group", "perf-group");
         assertThat(group).contains("perf-group").contains("perf");
     }
 
@@ -135,7 +135,7 @@ class ToolsIT {
     }
 
     /** Runs a tool with and without the proxy, checks that the output is the same, and returns it. */
-    private String same(String tool, String... args) {
+    private String assertSameOutput(String tool, String... args) {
         CompletableFuture<String> direct = CompletableFuture.supplyAsync(() -> run(cluster.bootstrap(), tool, args));
         String proxied = run(tool, args);
         assertThat(proxied).isEqualTo(direct.join());

@@ -53,10 +53,10 @@ class TwoClustersIT {
     @Test
     void without_a_plugin_the_offered_versions_are_those_of_the_broker() throws Exception {
         for (int requestVersion = 0; requestVersion <= 5; requestVersion++) {
-            ApiVersionsResponseData direct = ApiVersionsIT.ask(quiet.bootstrap(), requestVersion);
+            ApiVersionsResponseData direct = ApiVersionsIT.apiVersions(quiet.bootstrap(), requestVersion);
 
-            ApiVersionsIT.assertThatSame(
-                    direct, ApiVersionsIT.ranges(direct), ApiVersionsIT.ask(quietAddress, requestVersion));
+            ApiVersionsIT.assertEqualExceptEpoch(
+                    direct, ApiVersionsIT.ranges(direct), ApiVersionsIT.apiVersions(quietAddress, requestVersion));
         }
     }
 

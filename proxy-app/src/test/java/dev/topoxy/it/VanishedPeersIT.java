@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VanishedPeersIT {
 
     private static final String BROKER = SharedBrokers.of(KafkaArtifacts.V4_3).bootstrap();
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Sends a request, and another one when the file {@code again} exists. Writes all received bytes to a file. */
     private static final String CLIENT = """
@@ -47,11 +47,11 @@ class VanishedPeersIT {
     Path directory;
 
     private final int port = FreePorts.consecutive(ProxyProcess.PORTS);
-    private FarNetwork network;
+    private NetworkNamespace network;
 
     @BeforeEach
     void connect() throws Exception {
-        network = FarNetwork.connect();
+        network = NetworkNamespace.connect();
         Files.write(
                 directory.resolve("request"),
                 RawClient.frame(
@@ -69,7 +69,7 @@ class VanishedPeersIT {
     }
 
     private Process startRemoteClient(String host) throws IOException {
-        return new ProcessBuilder(FarNetwork.there("bash", "-c", CLIENT.formatted(host, port)))
+        return new ProcessBuilder(NetworkNamespace.inside("bash", "-c", CLIENT.formatted(host, port)))
                 .directory(directory.toFile())
                 .start();
     }
@@ -94,16 +94,16 @@ class VanishedPeersIT {
                   - bootstrap.servers: %s
                     listen: 0.0.0.0:%d
                     advertised: %s:%d
-                """.formatted(BROKER, port, FarNetwork.HERE, port);
+                """.formatted(BROKER, port, NetworkNamespace.HOST_ADDRESS, port);
         try (CheckedProxy proxy = CheckedProxy.withConfig(yaml, "0.0.0.0:" + port, "vanished-client")) {
-            Process client = startRemoteClient(FarNetwork.HERE);
+            Process client = startRemoteClient(NetworkNamespace.HOST_ADDRESS);
             try {
                 awaitResponse();
                 long open = proxy.sockets();
 
                 network.cut();
 
-                Awaitility.await().atMost(SOON).until(() -> proxy.sockets() <= open - 2);
+                Awaitility.await().atMost(TIMEOUT).until(() -> proxy.sockets() <= open - 2);
             } finally {
                 kill(client);
             }
@@ -131,9 +131,9 @@ class VanishedPeersIT {
                 clusters:
                   - bootstrap.servers: %s:%d
                     listen: 127.0.0.1:%d
-                """.formatted(tcp, FarNetwork.HERE, brokerPort, port);
-        int behind = Integer.parseInt(BROKER.substring(BROKER.lastIndexOf(':') + 1));
-        try (FaultyLink broker = FaultyLink.at(FarNetwork.HERE, brokerPort, behind);
+                """.formatted(tcp, NetworkNamespace.HOST_ADDRESS, brokerPort, port);
+        int targetPort = Integer.parseInt(BROKER.substring(BROKER.lastIndexOf(':') + 1));
+        try (FaultyLink broker = FaultyLink.at(NetworkNamespace.HOST_ADDRESS, brokerPort, targetPort);
                 ChildJvm proxy = startRemoteProxy(yaml, withRequest ? "vanished-broker-asked" : "vanished-broker")) {
             Process client = startRemoteClient("127.0.0.1");
             try {
@@ -145,7 +145,7 @@ class VanishedPeersIT {
                     Files.createFile(directory.resolve("again"));
                 }
 
-                assertThat(client.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(client.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             } finally {
                 kill(client);
             }
@@ -164,7 +164,7 @@ class VanishedPeersIT {
         Files.deleteIfExists(log);
         return ChildJvm.startScript(
                 name,
-                FarNetwork.there(program.toString(), "--config", config.toString()),
+                NetworkNamespace.inside(program.toString(), "--config", config.toString()),
                 Map.of("JAVA_HOME", System.getProperty("java.home")),
                 log);
     }

@@ -2,7 +2,7 @@ package dev.topoxy.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.security.SecuredStages.Stage;
+import dev.topoxy.security.SecuredTargets.SecuredTarget;
 import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.RawMember;
 import java.util.ArrayList;
@@ -25,30 +25,30 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that the authorizer of the broker decides who may push through the proxy, like on a native broker. */
 class AclIT {
 
-    private static SecuredStages stages;
+    private static SecuredTargets targets;
 
     @BeforeAll
     static void start() throws Exception {
-        stages = SecuredStages.start();
+        targets = SecuredTargets.start();
     }
 
     @AfterAll
     static void stop() {
-        stages.close();
+        targets.close();
     }
 
     @ParameterizedTest
     @EnumSource
-    void a_push_has_the_same_result_as_at_a_native_broker_with_the_same_ACLs(Case user) throws Exception {
+    void a_push_has_the_same_result_as_at_a_native_broker_with_the_same_ACLs(AclCase user) throws Exception {
         List<String> responses = new ArrayList<>();
-        for (Stage stage : stages.both()) {
-            try (RawClient admin = login(stage, "admin", "admin-secret");
-                    RawClient client = login(stage, user)) {
+        for (SecuredTarget target : targets.both()) {
+            try (RawClient admin = login(target, "admin", "admin-secret");
+                    RawClient client = login(target, user)) {
                 RawMember member = RawMember.of(admin, user.user(), "member");
-                assertThat(member.join(Case.INPUT).errorCode()).isZero();
+                assertThat(member.join(AclCase.INPUT).errorCode()).isZero();
                 // If the user may not describe the group, this heartbeat proves the membership.
                 member.over(client).beat();
-                responses.add(result(member.over(client).push(Case.INPUT)));
+                responses.add(result(member.over(client).push(AclCase.INPUT)));
             }
         }
 
@@ -58,12 +58,12 @@ class AclIT {
 
     @ParameterizedTest
     @EnumSource
-    void a_push_for_a_missing_group_has_the_same_result_as_at_a_native_broker(Case user) throws Exception {
+    void a_push_for_a_missing_group_has_the_same_result_as_at_a_native_broker(AclCase user) throws Exception {
         List<String> responses = new ArrayList<>();
-        for (Stage stage : stages.both()) {
-            try (RawClient client = login(stage, user)) {
+        for (SecuredTarget target : targets.both()) {
+            try (RawClient client = login(target, user)) {
                 responses.add(
-                        result(RawMember.of(client, absent(user), "member").push(Case.INPUT)));
+                        result(RawMember.of(client, absent(user), "member").push(AclCase.INPUT)));
             }
         }
 
@@ -71,56 +71,56 @@ class AclIT {
     }
 
     /** Returns a group id to which the same prefixed and wildcard ACLs apply. */
-    private static String absent(Case user) {
+    private static String absent(AclCase user) {
         return user.user() + "-absent";
     }
 
     @ParameterizedTest
     @EnumSource(names = {"READ_WITHOUT_TOPICS", "READ_BUT_TOPICS_DENIED", "READ_BUT_DESCRIBE_DENIED"})
-    void a_member_is_unknown_without_a_heartbeat_on_the_same_connection(Case user) throws Exception {
-        Stage stage = stages.proxied();
-        try (RawClient admin = login(stage, "admin", "admin-secret");
-                RawClient client = login(stage, user)) {
+    void a_member_is_unknown_without_a_heartbeat_on_the_same_connection(AclCase user) throws Exception {
+        SecuredTarget target = targets.proxied();
+        try (RawClient admin = login(target, "admin", "admin-secret");
+                RawClient client = login(target, user)) {
             RawMember member = RawMember.of(admin, user.user(), "other-connection-member");
-            assertThat(member.join(Case.INPUT).errorCode()).isZero();
+            assertThat(member.join(AclCase.INPUT).errorCode()).isZero();
 
-            assertThat(member.over(client).push(Case.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+            assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
             assertThat(member.over(client).beat().errorCode()).isZero();
-            assertThat(member.over(client).push(Case.INPUT).errorCode()).isZero();
+            assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isZero();
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"READ_WITHOUT_TOPICS", "READ_BUT_DESCRIBE_DENIED"})
-    void a_heartbeat_only_proves_the_membership_of_its_member_until_it_is_rejected(Case user) throws Exception {
-        Stage stage = stages.proxied();
-        try (RawClient admin = login(stage, "admin", "admin-secret");
-                RawClient client = login(stage, user)) {
+    void a_heartbeat_only_proves_the_membership_of_its_member_until_it_is_rejected(AclCase user) throws Exception {
+        SecuredTarget target = targets.proxied();
+        try (RawClient admin = login(target, "admin", "admin-secret");
+                RawClient client = login(target, user)) {
             RawMember member = RawMember.of(admin, user.user(), "leaving-member");
-            member.join(Case.INPUT);
+            member.join(AclCase.INPUT);
             assertThat(member.over(client).beat().errorCode()).isZero();
 
             RawMember otherMember = RawMember.of(client, user.user(), "other-member");
-            assertThat(otherMember.push(Case.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+            assertThat(otherMember.push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
             member.leave();
             assertThat(member.over(client).beat().errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
-            assertThat(member.over(client).push(Case.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+            assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
         }
     }
 
     @Test
     void checking_the_READ_permission_does_not_change_or_create_a_group() throws Exception {
-        Stage stage = stages.proxied();
-        Case user = Case.READ_BUT_DESCRIBE_DENIED;
-        try (RawClient admin = login(stage, "admin", "admin-secret");
-                RawClient client = login(stage, user);
-                Admin direct = stage.cluster().admin()) {
+        SecuredTarget target = targets.proxied();
+        AclCase user = AclCase.READ_BUT_DESCRIBE_DENIED;
+        try (RawClient admin = login(target, "admin", "admin-secret");
+                RawClient client = login(target, user);
+                Admin direct = target.cluster().admin()) {
             RawMember member = RawMember.of(admin, user.user(), "unchanged");
-            member.join(Case.INPUT);
+            member.join(AclCase.INPUT);
             StreamsGroupDescription before = describe(direct, user.user());
 
-            member.over(client).push(Case.INPUT);
-            RawMember.of(client, absent(user), "member").push(Case.INPUT);
+            member.over(client).push(AclCase.INPUT);
+            RawMember.of(client, absent(user), "member").push(AclCase.INPUT);
 
             StreamsGroupDescription after = describe(direct, user.user());
             assertThat(after.groupEpoch()).isEqualTo(before.groupEpoch());
@@ -133,14 +133,14 @@ class AclIT {
 
     @ParameterizedTest
     @EnumSource(names = {"READ_AND_TOPICS", "DESCRIBE_ONLY", "NOTHING", "READ_WITHOUT_TOPICS", "PREFIXED_BUT_DENIED"})
-    void a_describe_has_the_same_result_as_at_a_native_broker(Case user) throws Exception {
+    void a_describe_has_the_same_result_as_at_a_native_broker(AclCase user) throws Exception {
         List<String> responses = new ArrayList<>();
-        for (Stage stage : stages.both()) {
-            try (RawClient admin = login(stage, "admin", "admin-secret");
-                    RawClient client = login(stage, user)) {
+        for (SecuredTarget target : targets.both()) {
+            try (RawClient admin = login(target, "admin", "admin-secret");
+                    RawClient client = login(target, user)) {
                 RawMember member = RawMember.of(admin, user.user(), "described");
-                member.join(Case.INPUT);
-                assertThat(member.push(Case.INPUT).errorCode()).isZero();
+                member.join(AclCase.INPUT);
+                assertThat(member.push(AclCase.INPUT).errorCode()).isZero();
                 DescribedGroup group = client.call(
                                 new StreamsGroupDescribeRequestData()
                                         .setGroupIds(List.of(user.user()))
@@ -157,12 +157,12 @@ class AclIT {
         assertThat(responses.get(1)).isEqualTo(responses.get(0));
     }
 
-    private static RawClient login(Stage stage, Case user) throws Exception {
-        return login(stage, user.user(), user.password());
+    private static RawClient login(SecuredTarget target, AclCase user) throws Exception {
+        return login(target, user.user(), user.password());
     }
 
-    private static RawClient login(Stage stage, String user, String password) throws Exception {
-        RawClient client = RawClient.connect(stage.bootstrap());
+    private static RawClient login(SecuredTarget target, String user, String password) throws Exception {
+        RawClient client = RawClient.connect(target.bootstrap());
         assertThat(client.login(user, password).errorCode()).isZero();
         return client;
     }

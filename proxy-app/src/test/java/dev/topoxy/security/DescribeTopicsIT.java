@@ -30,16 +30,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DescribeTopicsIT {
 
-    private static final Case APPLICATION = Case.READ_AND_TOPICS;
-    private static final Case READER = Case.DESCRIBE_ONLY;
-    private static final Case NOT_FOR_THE_SINK = Case.ANOTHER_GROUP;
+    private static final AclCase APPLICATION = AclCase.READ_AND_TOPICS;
+    private static final AclCase READER = AclCase.DESCRIBE_ONLY;
+    private static final AclCase WITHOUT_SINK_ACCESS = AclCase.ANOTHER_GROUP;
 
     @TempDir
     static Path directory;
 
     @Test
     void a_user_who_may_not_describe_the_topic_of_a_sink_gets_no_description() throws Exception {
-        KafkaCluster cluster = SecuredStages.behindTheProxy();
+        KafkaCluster cluster = SecuredTargets.upstreamCluster();
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = ProxyConfigFile.write(
                 directory, "authorized", cluster.bootstrap(), listen, Map.of("describe.topics", "authorized"));
@@ -48,14 +48,14 @@ class DescribeTopicsIT {
         StreamsApp.Setup setup = StreamsApp.Setup.of(listen, name).withSettings(login(APPLICATION));
         cluster.createTopics(2, setup.topics().all().toArray(String[]::new));
         try (Admin admin = cluster.admin()) {
-            Grant.give(admin, APPLICATION.user(), List.of(Grant.onGroup(ALL, name), Grant.onTopics(ALL, name)));
-            for (Case reader : List.of(READER, NOT_FOR_THE_SINK)) {
-                Grant.give(
+            Grant.createAcls(admin, APPLICATION.user(), List.of(Grant.onGroup(ALL, name), Grant.onTopics(ALL, name)));
+            for (AclCase reader : List.of(READER, WITHOUT_SINK_ACCESS)) {
+                Grant.createAcls(
                         admin, reader.user(), List.of(Grant.onGroup(DESCRIBE, name), Grant.onTopics(DESCRIBE, name)));
             }
-            Grant.give(
+            Grant.createAcls(
                     admin,
-                    NOT_FOR_THE_SINK.user(),
+                    WITHOUT_SINK_ACCESS.user(),
                     List.of(Grant.onTopic(DESCRIBE, setup.topics().totals()).denied()));
         }
         try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, log);
@@ -64,7 +64,7 @@ class DescribeTopicsIT {
                                     client(listen, READER), name, StreamsGroupTopologyDescriptionStatus.AVAILABLE)
                             .topologyDescription())
                     .isPresent();
-            try (Admin other = Admin.create(client(listen, NOT_FOR_THE_SINK))) {
+            try (Admin other = Admin.create(client(listen, WITHOUT_SINK_ACCESS))) {
                 assertThat(NativeTopology.describe(other, name).topologyDescriptionStatus())
                         .isEqualTo(StreamsGroupTopologyDescriptionStatus.NOT_STORED);
             }
@@ -75,11 +75,11 @@ class DescribeTopicsIT {
         }
     }
 
-    private static Map<String, String> login(Case user) {
+    private static Map<String, String> login(AclCase user) {
         return BrokerSasl.plainClient(user.user(), user.password());
     }
 
-    private static Map<String, Object> client(String bootstrap, Case user) {
+    private static Map<String, Object> client(String bootstrap, AclCase user) {
         Map<String, Object> all = new HashMap<>(login(user));
         all.put("bootstrap.servers", bootstrap);
         return all;

@@ -53,7 +53,7 @@ record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permi
     }
 
     /** Creates ACLs and waits until the brokers apply them. */
-    static void give(Admin admin, String user, List<Grant> grants) throws Exception {
+    static void createAcls(Admin admin, String user, List<Grant> grants) throws Exception {
         List<AclBinding> bindings = grants.stream().map(grant -> grant.to(user)).toList();
         admin.createAcls(bindings).all().get(30, TimeUnit.SECONDS);
         for (AclBinding binding : bindings) {

@@ -6,7 +6,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.security.SecuredStages.Stage;
+import dev.topoxy.security.SecuredTargets.SecuredTarget;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.StreamsApp;
@@ -25,33 +25,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests Streams applications that log in through the proxy with minimal permissions. */
 class SecuredStreamsIT {
 
-    private static final Case APPLICATION = Case.READ_AND_TOPICS;
-    private static final Case READER = Case.DESCRIBE_ONLY;
-    private static final Case UNAUTHORIZED = Case.NOTHING;
+    private static final AclCase APPLICATION = AclCase.READ_AND_TOPICS;
+    private static final AclCase READER = AclCase.DESCRIBE_ONLY;
+    private static final AclCase UNAUTHORIZED = AclCase.NOTHING;
 
-    private static SecuredStages stages;
+    private static SecuredTargets targets;
 
     @BeforeAll
     static void start() throws Exception {
-        stages = SecuredStages.start();
+        targets = SecuredTargets.start();
     }
 
     @AfterAll
     static void stop() {
-        stages.close();
+        targets.close();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
     void an_application_with_minimal_permissions_can_push_its_description(String mechanism) throws Exception {
-        Stage stage = stages.proxied();
+        SecuredTarget target = targets.proxied();
         String name = "secured-" + mechanism.toLowerCase(Locale.ROOT);
         StreamsApp.Setup setup =
-                StreamsApp.Setup.of(stage.bootstrap(), name).withSettings(settings(mechanism, APPLICATION));
-        stage.cluster().createTopics(2, setup.topics().all().toArray(String[]::new));
-        try (Admin admin = stage.cluster().admin()) {
-            Grant.give(admin, APPLICATION.user(), List.of(Grant.onGroup(READ, name), Grant.onTopics(ALL, name)));
-            Grant.give(admin, READER.user(), List.of(Grant.onGroup(DESCRIBE, name), Grant.onTopics(DESCRIBE, name)));
+                StreamsApp.Setup.of(target.bootstrap(), name).withSettings(settings(mechanism, APPLICATION));
+        target.cluster().createTopics(2, setup.topics().all().toArray(String[]::new));
+        try (Admin admin = target.cluster().admin()) {
+            Grant.createAcls(admin, APPLICATION.user(), List.of(Grant.onGroup(READ, name), Grant.onTopics(ALL, name)));
+            Grant.createAcls(admin, READER.user(), List.of(Grant.onGroup(DESCRIBE, name), Grant.onTopics(DESCRIBE, name)));
         }
 
         try (StreamsApp app = StreamsApp.start(setup)) {
@@ -66,13 +66,13 @@ class SecuredStreamsIT {
         }
     }
 
-    private static Map<String, Object> client(String mechanism, Case user) {
+    private static Map<String, Object> client(String mechanism, AclCase user) {
         Map<String, Object> all = new HashMap<>(settings(mechanism, user));
-        all.put("bootstrap.servers", stages.proxied().bootstrap());
+        all.put("bootstrap.servers", targets.proxied().bootstrap());
         return all;
     }
 
-    private static Map<String, String> settings(String mechanism, Case user) {
+    private static Map<String, String> settings(String mechanism, AclCase user) {
         return mechanism.equals("PLAIN")
                 ? BrokerSasl.plainClient(user.user(), user.password())
                 : BrokerSasl.scramClient(mechanism, user.user(), user.password());

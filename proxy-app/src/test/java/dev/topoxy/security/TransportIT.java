@@ -110,9 +110,9 @@ class TransportIT {
     @TempDir
     static Path directory;
 
-    private static SelfSigned brokersKey;
-    private static SelfSigned proxysKey;
-    private static SelfSigned appsKey;
+    private static SelfSigned brokerKey;
+    private static SelfSigned proxyKey;
+    private static SelfSigned appKey;
     private static Path hosts;
     private static Path rotatedKeystore;
     private static int rotatedPort;
@@ -123,16 +123,16 @@ class TransportIT {
 
     @BeforeAll
     static void start() throws Exception {
-        brokersKey = SelfSigned.make(directory, "broker", "CN=broker", "ip:127.0.0.1");
-        proxysKey = SelfSigned.make(directory, "proxy", "CN=proxy", "dns:*.sni.test,dns:localhost,ip:127.0.0.1");
-        appsKey = SelfSigned.make(directory, "app", "CN=app,O=Test", "dns:app");
+        brokerKey = SelfSigned.make(directory, "broker", "CN=broker", "ip:127.0.0.1");
+        proxyKey = SelfSigned.make(directory, "proxy", "CN=proxy", "dns:*.sni.test,dns:localhost,ip:127.0.0.1");
+        appKey = SelfSigned.make(directory, "app", "CN=app,O=Test", "dns:app");
         hosts = Files.writeString(
                 directory.resolve("hosts"), "127.0.0.1 localhost\n127.0.0.1 kafka.sni.test broker-0.sni.test\n");
         TestPluginJar.built(
                 RECORDER,
                 Files.createDirectory(directory.resolve("plugins")).resolve("recording.jar"),
                 Objects.requireNonNull(System.getProperty("java.class.path")));
-        rotatedKeystore = Files.copy(proxysKey.keystore(), directory.resolve("rotated.p12"));
+        rotatedKeystore = Files.copy(proxyKey.keystore(), directory.resolve("rotated.p12"));
         cluster = SharedBrokers.of(spec());
         Coordinators.awaitReady(cluster);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), config());
@@ -181,7 +181,7 @@ class TransportIT {
                 .withProperty(
                         "listener.security.protocol.map", "CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT,CLIENT:SASL_SSL")
                 .withProperty(
-                        client + "ssl.keystore.location", brokersKey.keystore().toString())
+                        client + "ssl.keystore.location", brokerKey.keystore().toString())
                 .withProperty(client + "ssl.keystore.type", "PKCS12")
                 .withProperty(client + "ssl.keystore.password", SelfSigned.PASSWORD);
     }
@@ -199,7 +199,7 @@ class TransportIT {
                   token: ${ADMIN_TOKEN}
                   tls: {ssl.keystore.location: %s, ssl.keystore.password: '${STORE_PASSWORD}'}
                 clusters:
-                """.formatted(adminPort, proxysKey.keystore()));
+                """.formatted(adminPort, proxyKey.keystore()));
         for (Transport transport : Transport.values()) {
             for (boolean login : List.of(false, true)) {
                 String name = clusterName(transport, login);
@@ -217,16 +217,16 @@ class TransportIT {
                     yaml.append("\n    brokers: {ports: %d-%d}\n".formatted(port + 1, port + 1));
                 }
                 if (transport.tls) {
-                    yaml.append("    tls:\n      ssl.keystore.location: " + proxysKey.keystore());
+                    yaml.append("    tls:\n      ssl.keystore.location: " + proxyKey.keystore());
                     yaml.append("\n      ssl.keystore.password: ${STORE_PASSWORD}\n");
                 }
                 if (transport.certificate) {
                     yaml.append("      ssl.client.auth: required\n      ssl.truststore.location: "
-                            + appsKey.truststore() + "\n      ssl.truststore.password: ${STORE_PASSWORD}\n");
+                            + appKey.truststore() + "\n      ssl.truststore.password: ${STORE_PASSWORD}\n");
                     yaml.append("      ssl.principal.mapping.rules: RULE:^CN=([^,]+),.*$/$1/\n");
                 }
                 if (login) {
-                    yaml.append("    upstream: {tls: {ssl.truststore.location: " + brokersKey.truststore()
+                    yaml.append("    upstream: {tls: {ssl.truststore.location: " + brokerKey.truststore()
                             + ", ssl.truststore.password: '${STORE_PASSWORD}'}}\n");
                 }
                 yaml.append("    topology.description:\n      group.streams.topology.description.class: " + RECORDER);
@@ -244,7 +244,7 @@ class TransportIT {
                     brokers: {ports: %d-%d}
                     tls: {ssl.keystore.location: %s, ssl.keystore.password: '${STORE_PASSWORD}'}
                     upstream: {tls: {ssl.truststore.location: %s, ssl.truststore.password: '${STORE_PASSWORD}'}}
-                """.formatted(port, cluster.bootstrap(), port + 1, port + 1, rotatedKeystore, brokersKey.truststore()));
+                """.formatted(port, cluster.bootstrap(), port + 1, port + 1, rotatedKeystore, brokerKey.truststore()));
         return yaml.toString();
     }
 
@@ -280,12 +280,12 @@ class TransportIT {
         settings.put("security.protocol", combination.protocol);
         settings.put("bootstrap.servers", bootstrap(combination.cluster()));
         if (combination.transport.tls) {
-            settings.put("ssl.truststore.location", proxysKey.truststore().toString());
+            settings.put("ssl.truststore.location", proxyKey.truststore().toString());
             settings.put("ssl.truststore.password", SelfSigned.PASSWORD);
             settings.put("ssl.truststore.type", "PKCS12");
         }
         if (combination.transport.certificate) {
-            settings.put("ssl.keystore.location", appsKey.keystore().toString());
+            settings.put("ssl.keystore.location", appKey.keystore().toString());
             settings.put("ssl.keystore.password", SelfSigned.PASSWORD);
             settings.put("ssl.keystore.type", "PKCS12");
         }
@@ -436,11 +436,11 @@ class TransportIT {
         String groups = Command.named("groups")
                 .orElseThrow()
                 .run(
-                        List.of("--admin", url, "--ca", proxysKey.pem().toString(), "--cluster", "tls-login"),
+                        List.of("--admin", url, "--ca", proxyKey.pem().toString(), "--cluster", "tls-login"),
                         environment);
         assertThat(groups).isNotEmpty();
         HttpClient client = HttpClient.newBuilder()
-                .sslContext(HttpClientTls.context(Optional.of(proxysKey.pem()), Optional.empty()))
+                .sslContext(HttpClientTls.context(Optional.of(proxyKey.pem()), Optional.empty()))
                 .build();
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + "/metrics"));
         assertThat(client.send(request.build(), HttpResponse.BodyHandlers.discarding())

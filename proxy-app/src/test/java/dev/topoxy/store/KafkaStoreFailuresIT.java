@@ -125,10 +125,10 @@ class KafkaStoreFailuresIT {
                 key.truststore().toString(),
                 "ssl.truststore.password",
                 SelfSigned.PASSWORD));
-        HeapShare little = new HeapShare(HeapOwner.STORE, 4_000);
+        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 4_000);
         try (ProxyProcess secured = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
                 StoreUnderTest other = StoreUnderTest.open(brokers, "store-renewed");
-                StoreUnderTest store = StoreUnderTest.open(little, listen, "store-renewed", tls)) {
+                StoreUnderTest store = StoreUnderTest.open(smallShare, listen, "store-renewed", tls)) {
             other.push("g", FIRST, description("p", 400));
             Awaitility.await().until(() -> store.knows("g"));
             assertThat(store.get("g", FIRST)).isPresent();
@@ -148,9 +148,9 @@ class KafkaStoreFailuresIT {
         try (KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3)) {
             cluster.broker().kill9();
             try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "t", "start.timeout.ms", "500")) {
-                assertThat(store.asks("g", FIRST)).isFalse();
+                assertThat(store.requestsPush("g", FIRST)).isFalse();
                 cluster.restart(cluster.broker());
-                Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> store.asks("g", FIRST));
+                Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> store.requestsPush("g", FIRST));
                 store.push("g", FIRST, description("p", 3));
                 assertThat(store.get("g", FIRST)).isPresent();
             }

@@ -75,9 +75,9 @@ class KafkaStoreFleetIT {
         KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
         Random random = new Random(42);
         try (ProxyProcess proxy = proxy(cluster, "killed", "store-killed", Map.of())) {
-            List<RawMember> members = new ArrayList<>();
+            List<ReconnectingMember> members = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
-                members.add(new RawMember(proxy.bootstrap(), "killed-" + i));
+                members.add(new ReconnectingMember(proxy.bootstrap(), "killed-" + i));
                 members.get(i).heartbeat();
             }
             Map<String, String> acknowledged = new HashMap<>();
@@ -95,7 +95,7 @@ class KafkaStoreFleetIT {
                         if (pushed == until && !killed.get() && kill < KILLS) {
                             killer.start();
                         }
-                        RawMember member = members.get(pushed % members.size());
+                        ReconnectingMember member = members.get(pushed % members.size());
                         String source = "source-" + pushed++;
                         attempted.put(member.group(), source);
                         assertThat(member.push(source)).isEqualTo(Errors.NONE);
@@ -108,7 +108,7 @@ class KafkaStoreFleetIT {
                 if (kill < KILLS) {
                     proxy.restart();
                 }
-                for (RawMember member : members) {
+                for (ReconnectingMember member : members) {
                     if (kill < KILLS) {
                         member.reconnect();
                     }
@@ -118,7 +118,7 @@ class KafkaStoreFleetIT {
                 }
             }
             assertThat(pushed).isEqualTo(PUSHES);
-            for (RawMember member : members) {
+            for (ReconnectingMember member : members) {
                 member.close();
             }
         }
@@ -149,7 +149,7 @@ class KafkaStoreFleetIT {
                 String group = "fleet-" + i;
                 Set<TopologyDescription> responses = new HashSet<>();
                 for (ProxyProcess proxy : proxies) {
-                    try (RawMember reader = new RawMember(proxy.bootstrap(), group)) {
+                    try (ReconnectingMember reader = new ReconnectingMember(proxy.bootstrap(), group)) {
                         responses.add(Awaitility.await()
                                 .atMost(Duration.ofSeconds(60))
                                 .ignoreExceptions()

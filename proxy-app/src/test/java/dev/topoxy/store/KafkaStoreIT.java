@@ -55,7 +55,7 @@ class KafkaStoreIT {
                         .until(() -> other.get(group, FIRST).isPresent());
 
                 assertThat(other.get(group, FIRST)).contains(description(group, 5));
-                assertThat(other.asks(group, FIRST)).isFalse();
+                assertThat(other.requestsPush(group, FIRST)).isFalse();
             }
             other.push("g0", SECOND, description("changed", 5));
             Awaitility.await().until(() -> one.get("g0", SECOND).isPresent());
@@ -115,7 +115,7 @@ class KafkaStoreIT {
                     .hasMessageMatching(
                             ".*takes \\d{5} bytes in the store, more than max.message.bytes \\(20000\\) of topic"
                                     + " store-small allows.*");
-            assertThat(store.asks("large", FIRST)).isFalse();
+            assertThat(store.requestsPush("large", FIRST)).isFalse();
             store.push("small", FIRST, description("p", 5));
             assertThat(store.get("small", FIRST)).isPresent();
         }
@@ -130,8 +130,8 @@ class KafkaStoreIT {
             other.push("warm-up", FIRST, description("w", 1));
             List<CompletableFuture<?>> pushes = new ArrayList<>();
             for (int i = 0; i < groups; i++) {
-                pushes.add(one.pushing("g" + i, FIRST, description("p", 3)));
-                pushes.add(other.pushing("g" + i, SECOND, description("q", 3)));
+                pushes.add(one.pushAsync("g" + i, FIRST, description("p", 3)));
+                pushes.add(other.pushAsync("g" + i, SECOND, description("q", 3)));
             }
             CompletableFuture.allOf(pushes.toArray(CompletableFuture<?>[]::new)).get(30, TimeUnit.SECONDS);
             // A new proxy only has the information from the records.
@@ -172,8 +172,8 @@ class KafkaStoreIT {
             try (Admin admin = cluster.admin()) {
                 admin.deleteTopics(List.of("store-deleted")).all().get(30, TimeUnit.SECONDS);
             }
-            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> one.asks("g0", FIRST));
-            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> other.asks("g1", FIRST));
+            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> one.requestsPush("g0", FIRST));
+            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> other.requestsPush("g1", FIRST));
             assertThat(one.groups()).isZero();
 
             Awaitility.await()
@@ -233,16 +233,16 @@ class KafkaStoreIT {
 
     @Test
     void a_group_that_is_active_at_another_proxy_does_not_expire() throws Exception {
-        String[] soon = {"expiry.ms", "6000"};
-        try (StoreUnderTest one = open("store-expiry", soon);
-                StoreUnderTest other = open("store-expiry", soon)) {
+        String[] shortExpiry = {"expiry.ms", "6000"};
+        try (StoreUnderTest one = open("store-expiry", shortExpiry);
+                StoreUnderTest other = open("store-expiry", shortExpiry)) {
             one.push("alive", FIRST, description("p", 3));
             one.push("dead", FIRST, description("p", 3));
             Awaitility.await()
                     .atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
-                        assertThat(one.asks("alive", FIRST)).isFalse();
+                        assertThat(one.requestsPush("alive", FIRST)).isFalse();
                         assertThat(other.get("alive", FIRST)).isPresent();
                         return other.get("dead", FIRST).isEmpty();
                     });
@@ -250,7 +250,7 @@ class KafkaStoreIT {
                     .during(Duration.ofSeconds(8))
                     .atMost(Duration.ofSeconds(20))
                     .pollInterval(Duration.ofMillis(200))
-                    .until(() -> !one.asks("alive", FIRST)
+                    .until(() -> !one.requestsPush("alive", FIRST)
                             && other.get("alive", FIRST).isPresent());
         }
     }
@@ -260,7 +260,7 @@ class KafkaStoreIT {
         try (StoreUnderTest store = open("store-many")) {
             for (int from = 0; from < 500; from += 50) {
                 CompletableFuture<?>[] pushes = IntStream.range(from, from + 50)
-                        .mapToObj(i -> store.pushing("g" + i, FIRST, description("processor-" + i, 50)))
+                        .mapToObj(i -> store.pushAsync("g" + i, FIRST, description("processor-" + i, 50)))
                         .toArray(CompletableFuture<?>[]::new);
                 CompletableFuture.allOf(pushes).get(60, TimeUnit.SECONDS);
             }

@@ -80,7 +80,7 @@ class KafkaStoreMemoryIT {
                         topic: store-sidecar
                 """.formatted(cluster.bootstrap(), listen));
         try (ProxyProcess sidecar = ProxyProcess.withConfig(config, listen, directory.resolve("sidecar.log"));
-                RawMember member = new RawMember(sidecar.bootstrap(), "sidecar-group")) {
+                ReconnectingMember member = new ReconnectingMember(sidecar.bootstrap(), "sidecar-group")) {
             member.heartbeat();
             assertThat(member.push("before")).isEqualTo(Errors.NONE);
             sidecar.stop();
@@ -92,7 +92,7 @@ class KafkaStoreMemoryIT {
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> member.describedSource().equals("before"));
-            try (RawMember other = new RawMember(sidecar.bootstrap(), "sidecar-group")) {
+            try (ReconnectingMember other = new ReconnectingMember(sidecar.bootstrap(), "sidecar-group")) {
                 other.heartbeat();
                 assertThat(other.push("after")).isEqualTo(Errors.NONE);
                 assertThat(other.describedSource()).isEqualTo("after");
@@ -156,28 +156,28 @@ class KafkaStoreMemoryIT {
     @Test
     void groups_that_exceed_the_memory_are_not_overwritten_and_are_loaded_when_memory_is_free() throws Exception {
         int groups = 150;
-        HeapShare little = new HeapShare(HeapOwner.STORE, 50_000);
+        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 50_000);
         try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), "store-little")) {
             for (int from = 0; from < groups; from += 25) {
                 CompletableFuture<?>[] pushes = IntStream.range(from, from + 25)
-                        .mapToObj(i -> large.pushing("g" + i, FIRST, description("p" + i, 20)))
+                        .mapToObj(i -> large.pushAsync("g" + i, FIRST, description("p" + i, 20)))
                         .toArray(CompletableFuture<?>[]::new);
                 CompletableFuture.allOf(pushes).get(60, TimeUnit.SECONDS);
             }
-            try (StoreUnderTest small = StoreUnderTest.open(little, cluster.bootstrap(), "store-little")) {
+            try (StoreUnderTest small = StoreUnderTest.open(smallShare, cluster.bootstrap(), "store-little")) {
                 Awaitility.await().atMost(Duration.ofSeconds(60)).until(small::isLoaded);
                 assertThat(small.groups()).isBetween(50, 140);
-                assertThat(little.used()).isLessThanOrEqualTo(little.capacity());
+                assertThat(smallShare.used()).isLessThanOrEqualTo(smallShare.capacity());
                 int known = first(groups, small::knows);
                 assertThat(small.get("g" + known, FIRST)).contains(description("p" + known, 20));
 
                 int other = first(groups, group -> !small.knows(group));
-                String leftOut = "g" + other;
-                assertThat(small.asks(leftOut, FIRST)).isFalse();
-                assertThatThrownBy(() -> small.get(leftOut, FIRST)).hasCauseInstanceOf(StoreFullException.class);
-                assertThatThrownBy(() -> small.push(leftOut, SECOND, description("other", 3)))
+                String omitted = "g" + other;
+                assertThat(small.requestsPush(omitted, FIRST)).isFalse();
+                assertThatThrownBy(() -> small.get(omitted, FIRST)).hasCauseInstanceOf(StoreFullException.class);
+                assertThatThrownBy(() -> small.push(omitted, SECOND, description("other", 3)))
                         .hasCauseInstanceOf(StoreFullException.class);
-                assertThat(large.get(leftOut, FIRST)).contains(description("p" + other, 20));
+                assertThat(large.get(omitted, FIRST)).contains(description("p" + other, 20));
 
                 for (int i = 0; i < groups; i++) {
                     if (i != other) {
@@ -188,11 +188,11 @@ class KafkaStoreMemoryIT {
                         .atMost(Duration.ofSeconds(60))
                         .ignoreExceptions()
                         .untilAsserted(() -> {
-                            assertThat(small.get(leftOut, FIRST)).contains(description("p" + other, 20));
+                            assertThat(small.get(omitted, FIRST)).contains(description("p" + other, 20));
                             assertThat(small.groups()).isEqualTo(1);
                         });
-                small.push(leftOut, SECOND, description("other", 3));
-                assertThat(small.versions(leftOut)).isEqualTo(2);
+                small.push(omitted, SECOND, description("other", 3));
+                assertThat(small.versions(omitted)).isEqualTo(2);
             }
         }
     }
@@ -202,17 +202,17 @@ class KafkaStoreMemoryIT {
     void a_description_is_requested_again_after_the_topic_has_deleted_it() throws Exception {
         String topic = "store-retention";
         Map<String, String> configs = Map.of("cleanup.policy", "compact,delete");
-        HeapShare little = new HeapShare(HeapOwner.STORE, 2_000);
+        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 2_000);
         try (Admin admin = cluster.admin()) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
                     .all()
                     .get(30, TimeUnit.SECONDS);
             try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), topic);
-                    StoreUnderTest small = StoreUnderTest.open(little, cluster.bootstrap(), topic)) {
+                    StoreUnderTest small = StoreUnderTest.open(smallShare, cluster.bootstrap(), topic)) {
                 large.push("g", FIRST, description("p", 200));
                 Awaitility.await().until(() -> small.knows("g"));
                 assertThat(small.get("g", FIRST)).isPresent();
-                assertThat(small.asks("g", FIRST)).isFalse();
+                assertThat(small.requestsPush("g", FIRST)).isFalse();
 
                 admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1)))
                         .all()
@@ -221,14 +221,14 @@ class KafkaStoreMemoryIT {
                         .atMost(Duration.ofSeconds(30))
                         .ignoreExceptions()
                         .until(() -> small.get("g", FIRST).isEmpty());
-                Awaitility.await().until(() -> small.asks("g", FIRST));
+                Awaitility.await().until(() -> small.requestsPush("g", FIRST));
             }
         }
     }
 
-    private static int first(int groups, Predicate<String> which) {
+    private static int first(int groups, Predicate<String> condition) {
         return IntStream.range(0, groups)
-                .filter(i -> which.test("g" + i))
+                .filter(i -> condition.test("g" + i))
                 .findFirst()
                 .orElseThrow();
     }

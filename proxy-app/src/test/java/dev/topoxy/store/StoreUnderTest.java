@@ -67,12 +67,12 @@ final class StoreUnderTest implements AutoCloseable {
         }
     }
 
-    CompletableFuture<Void> pushing(String group, Uuid id, StreamsGroupTopologyDescription description) {
+    CompletableFuture<Void> pushAsync(String group, Uuid id, StreamsGroupTopologyDescription description) {
         return store.setTopology(CLIENT, group, id, description);
     }
 
     void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
-        pushing(group, id, description).get(30, TimeUnit.SECONDS);
+        pushAsync(group, id, description).get(30, TimeUnit.SECONDS);
     }
 
     Optional<StreamsGroupTopologyDescription> get(String group, Uuid id) throws Exception {
@@ -84,7 +84,7 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     /** Returns whether the store requests a push at a heartbeat. */
-    boolean asks(String group, Uuid id) {
+    boolean requestsPush(String group, Uuid id) {
         return store.requiresTopologyPush(CLIENT, group, id);
     }
 

@@ -32,7 +32,7 @@ public record ClusterSpec(
         List<String> jvmArgs,
         boolean linked) {
 
-    static final String ITS_OWN_ADDRESS = "";
+    static final String BOUND_ADDRESS = "";
 
     public ClusterSpec {
         nodeIds = List.copyOf(nodeIds);
@@ -128,7 +128,7 @@ public record ClusterSpec(
 
     /** Adds a listener to the first node, which advertises its real address. */
     public ClusterSpec withListener(String name) {
-        return withAdvertisedListener(name, ITS_OWN_ADDRESS);
+        return withAdvertisedListener(name, BOUND_ADDRESS);
     }
 
     /**

@@ -145,14 +145,14 @@ public final class FaultyLink implements AutoCloseable {
         threads.execute(() -> copy(pair, server, client, false));
     }
 
-    private void copy(Pair pair, Socket from, Socket to, boolean upwards) {
+    private void copy(Pair pair, Socket from, Socket to, boolean fromClient) {
         byte[] bytes = new byte[64 * 1024];
         long passed = 0;
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
-                Passage passage = upwards ? toServer : toClient;
+                Passage passage = fromClient ? toServer : toClient;
                 if (passage instanceof CutAfter cut && passed + count > cut.bytes()) {
                     out.write(bytes, 0, (int) Math.max(0, cut.bytes() - passed));
                     end(pair);
@@ -161,7 +161,7 @@ public final class FaultyLink implements AutoCloseable {
                 passed += count;
                 pass(passage, bytes, count, out);
             }
-            if (!((upwards ? toServer : toClient) instanceof Lost)) {
+            if (!((fromClient ? toServer : toClient) instanceof Lost)) {
                 to.shutdownOutput();
                 endIfBothEnded(pair);
             }

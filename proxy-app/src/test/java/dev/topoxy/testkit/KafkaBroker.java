@@ -28,7 +28,7 @@ public final class KafkaBroker {
     /** Name of the port that {@link #LINKED} advertises. The broker does not listen there. */
     static final String LINK = "LINK";
 
-    private static final List<String> SMALL_AND_QUICK =
+    private static final List<String> DEFAULT_JVM_ARGS =
             List.of("-Xmx256m", "-Xss512k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final ClusterSpec spec;
@@ -38,7 +38,7 @@ public final class KafkaBroker {
     private final String clusterId;
     private String version;
     private Optional<ChildJvm> jvm = Optional.empty();
-    private Optional<SharedArchive> archive = Optional.empty();
+    private Optional<CdsArchive> archive = Optional.empty();
 
     KafkaBroker(ClusterSpec spec, int nodeId, Map<String, Integer> ports, Path directory, String clusterId) {
         this.spec = spec;
@@ -50,7 +50,7 @@ public final class KafkaBroker {
     }
 
     private String classPath() {
-        String kafka = KitJar.get() + File.pathSeparator + KafkaArtifacts.brokerClassPath(version);
+        String kafka = TestKitJar.get() + File.pathSeparator + KafkaArtifacts.brokerClassPath(version);
         return spec.pluginJar().map(jar -> kafka + File.pathSeparator + jar).orElse(kafka);
     }
 
@@ -81,8 +81,8 @@ public final class KafkaBroker {
             throw new IllegalStateException("broker " + nodeId + " is already running");
         }
         String classPath = classPath();
-        SharedArchive classes = SharedArchive.of("broker-" + version, classPath);
-        List<String> jvmArgs = new ArrayList<>(spec.jvmArgs().isEmpty() ? SMALL_AND_QUICK : spec.jvmArgs());
+        CdsArchive classes = CdsArchive.of("broker-" + version, classPath);
+        List<String> jvmArgs = new ArrayList<>(spec.jvmArgs().isEmpty() ? DEFAULT_JVM_ARGS : spec.jvmArgs());
         jvmArgs.addAll(classes.jvmArgs());
         jvmArgs.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties"));
         jvmArgs.add("-Dkafka.logs.dir=" + directory);
@@ -97,7 +97,7 @@ public final class KafkaBroker {
     /** Stops the broker gracefully. If there are other brokers, partition leadership moves to them first. */
     public void stop() {
         jvm.ifPresent(ChildJvm::stop);
-        archive.ifPresent(SharedArchive::keep);
+        archive.ifPresent(CdsArchive::keep);
     }
 
     /** Kills the broker without a shutdown. */

@@ -20,7 +20,7 @@ public final class KafkaTools {
     public static final String VERIFIABLE_PRODUCER = "org.apache.kafka.tools.VerifiableProducer";
     public static final String API_VERSIONS = "org.apache.kafka.tools.BrokerApiVersionsCommand";
 
-    private static final List<String> SMALL_AND_QUICK =
+    private static final List<String> DEFAULT_JVM_ARGS =
             List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final long TIMEOUT_SECONDS = 120;
 
@@ -64,7 +64,7 @@ public final class KafkaTools {
 
     /** Starts a tool in the background. The caller must close it. */
     public ChildJvm start(String mainClass, List<String> jvmArgs, List<String> args, Path out, Path err) {
-        List<String> all = new ArrayList<>(jvmArgs.isEmpty() ? SMALL_AND_QUICK : jvmArgs);
+        List<String> all = new ArrayList<>(jvmArgs.isEmpty() ? DEFAULT_JVM_ARGS : jvmArgs);
         all.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties"));
         String classPath = KafkaArtifacts.brokerClassPath(version);
         String name = mainClass.substring(mainClass.lastIndexOf('.') + 1);

@@ -80,13 +80,13 @@ public final class SelfSigned {
 
     private static void writeTruststore(Path keystore, String name, Path truststore)
             throws IOException, GeneralSecurityException {
-        KeyStore own = KeyStore.getInstance("PKCS12");
+        KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(keystore)) {
-            own.load(in, PASSWORD.toCharArray());
+            keys.load(in, PASSWORD.toCharArray());
         }
         KeyStore trust = KeyStore.getInstance("PKCS12");
         trust.load(null, null);
-        trust.setCertificateEntry(name, own.getCertificate(name));
+        trust.setCertificateEntry(name, keys.getCertificate(name));
         try (OutputStream out = Files.newOutputStream(truststore)) {
             trust.store(out, PASSWORD.toCharArray());
         }

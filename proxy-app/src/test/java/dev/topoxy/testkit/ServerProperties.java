@@ -28,7 +28,7 @@ final class ServerProperties {
         all.put("inter.broker.listener.name", KafkaBroker.INTERNAL);
         all.put("log.dirs", logDirectory);
         putListeners(all, spec, nodeId, ports);
-        putSmallness(all, spec.replicationFactor());
+        putTuning(all, spec.replicationFactor());
         spec.sasl().ifPresent(sasl -> putSasl(all, sasl));
         all.putAll(spec.properties());
         return all.entrySet().stream()
@@ -47,11 +47,11 @@ final class ServerProperties {
             }
             listeners.add(name + "://127.0.0.1:" + port);
             if (!name.equals(KafkaBroker.CONTROLLER)) {
-                String address = spec.advertisedListeners().getOrDefault(name, ClusterSpec.ITS_OWN_ADDRESS);
-                boolean own = address.equals(ClusterSpec.ITS_OWN_ADDRESS)
+                String address = spec.advertisedListeners().getOrDefault(name, ClusterSpec.BOUND_ADDRESS);
+                boolean advertisesBoundAddress = address.equals(ClusterSpec.BOUND_ADDRESS)
                         || nodeId != spec.nodeIds().get(0);
                 int ownPort = name.equals(KafkaBroker.LINKED) ? ports.getOrDefault(KafkaBroker.LINK, port) : port;
-                advertised.add(name + "://" + (own ? "127.0.0.1:" + ownPort : address));
+                advertised.add(name + "://" + (advertisesBoundAddress ? "127.0.0.1:" + ownPort : address));
             }
             boolean login = name.equals(KafkaBroker.CLIENT) && spec.sasl().isPresent();
             protocols.add(name + ":" + (login ? "SASL_PLAINTEXT" : "PLAINTEXT"));
@@ -61,7 +61,7 @@ final class ServerProperties {
         all.put("listener.security.protocol.map", String.join(",", protocols));
     }
 
-    private static void putSmallness(Map<String, String> all, int replicationFactor) {
+    private static void putTuning(Map<String, String> all, int replicationFactor) {
         String replicas = Integer.toString(replicationFactor);
         String inSync = Integer.toString(Math.max(1, replicationFactor - 1));
         all.put("default.replication.factor", replicas);

@@ -15,16 +15,16 @@ import org.apache.kafka.clients.admin.Admin;
 
 /**
  * A native 4.4 broker with a plugin, and the proxy in front of a 4.3 broker. Both have the users and ACLs of each
- * {@link Case}.
+ * {@link AclCase}.
  */
-final class SecuredStages implements AutoCloseable {
+final class SecuredTargets implements AutoCloseable {
 
     /**
      * A target of the test cases.
      *
      * @param bootstrap address for clients that log in
      */
-    record Stage(String name, KafkaCluster cluster, String bootstrap) {
+    record SecuredTarget(String name, KafkaCluster cluster, String bootstrap) {
 
         @Override
         public String toString() {
@@ -34,29 +34,29 @@ final class SecuredStages implements AutoCloseable {
 
     private static final Set<KafkaCluster> PREPARED = new HashSet<>();
 
-    private final Stage reference;
-    private final Stage proxied;
+    private final SecuredTarget reference;
+    private final SecuredTarget proxied;
     private final ProxyProcess proxy;
 
-    private SecuredStages(Stage reference, Stage proxied, ProxyProcess proxy) {
+    private SecuredTargets(SecuredTarget reference, SecuredTarget proxied, ProxyProcess proxy) {
         this.reference = reference;
         this.proxied = proxied;
         this.proxy = proxy;
     }
 
-    static SecuredStages start() throws Exception {
+    static SecuredTargets start() throws Exception {
         KafkaCluster v44 = SharedBrokers.of(spec(KafkaArtifacts.V4_4).withTopologyPlugin());
         KafkaCluster v43 = SharedBrokers.of(spec(KafkaArtifacts.V4_3));
         prepare(v44);
         prepare(v43);
         ProxyProcess proxy =
                 ProxyProcess.inFrontOf(v43.bootstrap(), Workspace.target("logs").resolve("secured-proxy.log"));
-        return new SecuredStages(
-                new Stage("native", v44, v44.bootstrap()), new Stage("proxy", v43, proxy.bootstrap()), proxy);
+        return new SecuredTargets(
+                new SecuredTarget("native", v44, v44.bootstrap()), new SecuredTarget("proxy", v43, proxy.bootstrap()), proxy);
     }
 
     /** Returns the cluster without a proxy, for tests that need other settings of the proxy. */
-    static KafkaCluster behindTheProxy() throws Exception {
+    static KafkaCluster upstreamCluster() throws Exception {
         KafkaCluster v43 = SharedBrokers.of(spec(KafkaArtifacts.V4_3));
         prepare(v43);
         return v43;
@@ -66,10 +66,10 @@ final class SecuredStages implements AutoCloseable {
     private static synchronized void prepare(KafkaCluster cluster) throws Exception {
         if (PREPARED.add(cluster)) {
             Coordinators.awaitReady(cluster);
-            cluster.createTopics(2, Case.INPUT);
+            cluster.createTopics(2, AclCase.INPUT);
             try (Admin admin = cluster.admin()) {
-                for (Case each : Case.values()) {
-                    Grant.give(admin, each.user(), each.grants);
+                for (AclCase each : AclCase.values()) {
+                    Grant.createAcls(admin, each.user(), each.grants);
                 }
             }
         }
@@ -77,22 +77,22 @@ final class SecuredStages implements AutoCloseable {
 
     private static ClusterSpec spec(String version) {
         BrokerSasl sasl = BrokerSasl.withAdmin();
-        for (Case each : Case.values()) {
+        for (AclCase each : AclCase.values()) {
             sasl = sasl.withPlainUser(each.user(), each.password()).withScramUser(each.user(), each.password());
         }
-        sasl = new BrokerSasl(sasl.plain(), sasl.scram(), Set.of("admin", Case.SUPER_USER.user()));
+        sasl = new BrokerSasl(sasl.plain(), sasl.scram(), Set.of("admin", AclCase.SUPER_USER.user()));
         return ClusterSpec.of(version).withSasl(sasl);
     }
 
-    Stage reference() {
+    SecuredTarget reference() {
         return reference;
     }
 
-    Stage proxied() {
+    SecuredTarget proxied() {
         return proxied;
     }
 
-    List<Stage> both() {
+    List<SecuredTarget> both() {
         return List.of(reference, proxied);
     }
 

@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which permissions an application needs to replace a running version with another topology. */
-class DeploymentRightsIT {
+class DeploymentPermissionsIT {
 
     private static final String NEW_INPUT = "input-of-new-version";
-    private static final Case ALLOWED = Case.TOPICS_ONLY;
-    private static final Case DENIED = Case.NOTHING;
+    private static final AclCase ALLOWED = AclCase.TOPICS_ONLY;
+    private static final AclCase DENIED = AclCase.NOTHING;
 
     @TempDir
     Path directory;
 
     @Test
     void read_on_the_group_suffices_if_the_client_may_describe_the_topics_of_the_running_version() throws Exception {
-        KafkaCluster cluster = SecuredStages.behindTheProxy();
+        KafkaCluster cluster = SecuredTargets.upstreamCluster();
         cluster.createTopics(2, NEW_INPUT);
         String group = "deployed-with-read";
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -51,18 +51,18 @@ class DeploymentRightsIT {
                 RawClient admin = login(proxy, "admin", "admin-secret");
                 RawClient allowed = login(proxy, ALLOWED.user(), ALLOWED.password());
                 RawClient denied = login(proxy, DENIED.user(), DENIED.password())) {
-            for (Case user : List.of(ALLOWED, DENIED)) {
-                Grant.give(
+            for (AclCase user : List.of(ALLOWED, DENIED)) {
+                Grant.createAcls(
                         direct, user.user(), List.of(Grant.onGroup(READ, group), Grant.onTopic(DESCRIBE, NEW_INPUT)));
             }
             RawMember old = RawMember.of(admin, group, "old");
-            assertThat(old.join(Case.INPUT).errorCode()).isZero();
+            assertThat(old.join(AclCase.INPUT).errorCode()).isZero();
 
             assertThat(RawMember.older(denied, group, "denied").join(NEW_INPUT).errorMessage())
                     .contains("cannot be compared", "describe all topics");
 
             RawMember changed = RawMember.older(allowed, group, "new");
-            StreamsGroupHeartbeatResponseData waiting = changed.join(Case.INPUT, NEW_INPUT);
+            StreamsGroupHeartbeatResponseData waiting = changed.join(AclCase.INPUT, NEW_INPUT);
             assertThat(waiting.errorMessage()).isNull();
             assertThat(members(direct, group)).containsExactly("old");
             old.leave();

@@ -17,11 +17,11 @@ import java.util.zip.CRC32;
  * A jar with the classes of the test kit that run in the JVM of a broker. Class data sharing does not support
  * directories on the class path.
  */
-final class KitJar {
+final class TestKitJar {
 
     private static final List<Class<?>> CLASSES = List.of(BrokerMain.class, ParentWatch.class);
 
-    private KitJar() {}
+    private TestKitJar() {}
 
     /**
      * Returns the jar, whose name contains a checksum of its content. An existing jar is not written again, because CDS

@@ -12,21 +12,21 @@ import java.util.Optional;
  * A CDS archive for one class path, which halves the start time of a broker. The first broker that stops gracefully
  * writes it. Until then, brokers start without an archive.
  */
-final class SharedArchive {
+final class CdsArchive {
 
     private final Path archive;
     private final Path fresh;
 
-    private SharedArchive(Path archive, Path fresh) {
+    private CdsArchive(Path archive, Path fresh) {
         this.archive = archive;
         this.fresh = fresh;
     }
 
-    static SharedArchive of(String name, String classPath) {
+    static CdsArchive of(String name, String classPath) {
         String key = Integer.toHexString((classPath + System.getProperty("java.vm.version")).hashCode());
         Path directory = Workspace.target("kafka");
         Path archive = directory.resolve(name + "-" + key + ".jsa");
-        return new SharedArchive(archive, directory.resolve(name + "-" + key + "." + System.nanoTime() + ".new"));
+        return new CdsArchive(archive, directory.resolve(name + "-" + key + "." + System.nanoTime() + ".new"));
     }
 
     /** Returns the JVM arguments that use the archive, or that write one when the JVM exits. */

@@ -13,17 +13,17 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * A member of a streams group that sends the requests of a scenario, and keeps its epoch and tasks like a client does.
  */
-final class Member {
+final class ScenarioMember {
 
-    private final Stage stage;
+    private final ScenarioRun run;
     private final RawClient client;
     private final String group;
     private final String id;
     private final int version;
     private int epoch;
 
-    private Member(Stage stage, RawClient client, String group, String id, int version) {
-        this.stage = stage;
+    private ScenarioMember(ScenarioRun run, RawClient client, String group, String id, int version) {
+        this.run = run;
         this.client = client;
         this.group = group;
         this.id = id;
@@ -31,17 +31,17 @@ final class Member {
     }
 
     /** Creates a member on the connection of the scenario, with heartbeats of v1. */
-    static Member of(Stage stage, String group) {
-        return of(stage, group, "member-a", 1);
+    static ScenarioMember of(ScenarioRun run, String group) {
+        return of(run, group, "member-a", 1);
     }
 
-    static Member of(Stage stage, String group, String id, int version) {
-        return new Member(stage, stage.client(), group, id, version);
+    static ScenarioMember of(ScenarioRun run, String group, String id, int version) {
+        return new ScenarioMember(run, run.client(), group, id, version);
     }
 
     /** Creates a member on a separate connection, like a member in another process. */
-    static Member over(RawClient client, Stage stage, String group, String id, int version) {
-        return new Member(stage, client, group, id, version);
+    static ScenarioMember over(RawClient client, ScenarioRun run, String group, String id, int version) {
+        return new ScenarioMember(run, client, group, id, version);
     }
 
     String id() {
@@ -54,17 +54,17 @@ final class Member {
     }
 
     /** Joins the group and checks that there is no error. */
-    Member joined() throws IOException {
-        stage.expect(Errors.NONE.code(), join().errorCode());
+    ScenarioMember joined() throws IOException {
+        run.expect(Errors.NONE.code(), join().errorCode());
         return this;
     }
 
-    StreamsGroupHeartbeatResponseData beat() throws IOException {
+    StreamsGroupHeartbeatResponseData heartbeat() throws IOException {
         return send(Requests.heartbeat(group, id, epoch));
     }
 
     /** Sends a heartbeat that is not recorded. Use it while waiting for a condition. */
-    StreamsGroupHeartbeatResponseData quietBeat() throws IOException {
+    StreamsGroupHeartbeatResponseData unrecordedHeartbeat() throws IOException {
         return client.call(Requests.heartbeat(group, id, epoch), version).as(StreamsGroupHeartbeatResponseData.class);
     }
 
@@ -80,7 +80,7 @@ final class Member {
     /** Sends a heartbeat and keeps the epoch and tasks from the response. */
     StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData request) throws IOException {
         StreamsGroupHeartbeatResponseData response =
-                stage.ask(client, request, version, StreamsGroupHeartbeatResponseData.class);
+                run.call(client, request, version, StreamsGroupHeartbeatResponseData.class);
         if (response.errorCode() == Errors.NONE.code()) {
             epoch = response.memberEpoch();
         }
@@ -107,7 +107,7 @@ final class Member {
 
     StreamsGroupTopologyDescriptionUpdateResponseData push(int topologyEpoch, TopologyDescription description)
             throws IOException {
-        return stage.ask(
+        return run.call(
                 client,
                 Requests.push(group, id, topologyEpoch, description),
                 0,
@@ -115,8 +115,8 @@ final class Member {
     }
 
     /** Pushes a small description and checks that there is no error. */
-    Member pushed() throws IOException {
-        stage.expect(Errors.NONE.code(), push(Descriptions.small()).errorCode());
+    ScenarioMember pushed() throws IOException {
+        run.expect(Errors.NONE.code(), push(SampleDescriptions.small()).errorCode());
         return this;
     }
 }

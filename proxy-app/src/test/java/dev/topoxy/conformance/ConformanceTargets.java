@@ -26,46 +26,46 @@ import org.awaitility.Awaitility;
  * A native broker, and the proxy with the same plugin jar in front of an older broker. Both brokers have the same
  * settings, including an authorizer for clients that log in.
  */
-final class Targets implements AutoCloseable {
+final class ConformanceTargets implements AutoCloseable {
 
     /**
      * A timeout that is longer than the delay of slow plugins. Clients wait for this time if a plugin never completes.
      */
     static final int PLUGIN_TIMEOUT_MS = 6_000;
 
-    private final Target reference;
-    private final Target proxied;
+    private final ConformanceTarget reference;
+    private final ConformanceTarget proxied;
     private final ProxyProcess proxy;
 
-    private Targets(Target reference, Target proxied, ProxyProcess proxy) {
+    private ConformanceTargets(ConformanceTarget reference, ConformanceTarget proxied, ProxyProcess proxy) {
         this.reference = reference;
         this.proxied = proxied;
         this.proxy = proxy;
     }
 
     /** Starts both targets. The directory is for the configuration, plugins and log of the proxy. */
-    static Targets start(Path directory) throws Exception {
+    static ConformanceTargets start(Path directory) throws Exception {
         CompletableFuture<KafkaCluster> starting = CompletableFuture.supplyAsync(
                 () -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4).withTopologyPlugin()));
         KafkaCluster older = cluster(ClusterSpec.of(KafkaArtifacts.V4_3));
         KafkaCluster newer = starting.join();
-        Listens listens = Listens.free();
+        ListenAddresses addresses = ListenAddresses.free();
         ProxyProcess proxy = ProxyProcess.withConfig(
-                config(directory, older, listens), listens.open(), directory.resolve("proxy.log"));
-        Target reference =
-                new Target("native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
-        Target proxied = new Target("proxy", listens.open(), listens.secured(), older);
-        for (Target target : List.of(reference, proxied)) {
+                config(directory, older, addresses), addresses.open(), directory.resolve("proxy.log"));
+        ConformanceTarget reference =
+                new ConformanceTarget("native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
+        ConformanceTarget proxied = new ConformanceTarget("proxy", addresses.open(), addresses.secured(), older);
+        for (ConformanceTarget target : List.of(reference, proxied)) {
             AccessScenarios.grantTopics(target);
         }
-        return new Targets(reference, proxied, proxy);
+        return new ConformanceTargets(reference, proxied, proxy);
     }
 
-    private record Listens(String open, String secured) {
+    private record ListenAddresses(String open, String secured) {
 
-        static Listens free() {
+        static ListenAddresses free() {
             int port = FreePorts.consecutive(2 * ProxyProcess.PORTS);
-            return new Listens("127.0.0.1:" + port, "127.0.0.1:" + (port + ProxyProcess.PORTS));
+            return new ListenAddresses("127.0.0.1:" + port, "127.0.0.1:" + (port + ProxyProcess.PORTS));
         }
     }
 
@@ -73,7 +73,7 @@ final class Targets implements AutoCloseable {
         // Without this interval, responses would depend on the time between the steps of a scenario.
         KafkaCluster cluster = KafkaCluster.start(
                 spec.withSasl(AccessScenarios.users()).withProperty("group.streams.assignment.interval.ms", "0"));
-        cluster.createTopics(2, Target.INPUT);
+        cluster.createTopics(2, ConformanceTarget.INPUT);
         awaitCoordinator(cluster);
         return cluster;
     }
@@ -97,11 +97,11 @@ final class Targets implements AutoCloseable {
         });
     }
 
-    private static Path config(Path directory, KafkaCluster cluster, Listens listens) throws IOException {
+    private static Path config(Path directory, KafkaCluster cluster, ListenAddresses addresses) throws IOException {
         Path plugins = Files.createDirectories(directory.resolve("plugins"));
         Files.copy(TestPluginJar.get(), plugins.resolve("test-plugin.jar"), StandardCopyOption.REPLACE_EXISTING);
-        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), listens.open(), plugins)
-                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), listens.secured(), plugins);
+        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins)
+                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins);
         return Files.writeString(directory.resolve("topoxy.yaml"), "clusters:\n" + clusters);
     }
 
@@ -131,11 +131,11 @@ final class Targets implements AutoCloseable {
                         PLUGIN_TIMEOUT_MS);
     }
 
-    Target reference() {
+    ConformanceTarget reference() {
         return reference;
     }
 
-    Target proxied() {
+    ConformanceTarget proxied() {
         return proxied;
     }
 

@@ -14,26 +14,26 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Runs one scenario at one target, and records all responses in order. */
-final class Stage implements AutoCloseable {
+final class ScenarioRun implements AutoCloseable {
 
     private static final int APIVERSIONS_VERSION = 4;
 
     private final Scenario scenario;
-    private final Target target;
+    private final ConformanceTarget target;
     private final RawClient client;
     private final ObjectNode transcript = Normalizer.JSON.createObjectNode();
 
-    Stage(Scenario scenario, Target target) throws IOException {
+    ScenarioRun(Scenario scenario, ConformanceTarget target) throws IOException {
         this.scenario = scenario;
         this.target = target;
         this.client = target.connect();
     }
 
-    Target target() {
+    ConformanceTarget target() {
         return target;
     }
 
-    /** Returns the connection of {@link #ask}. */
+    /** Returns the connection of {@link #call}. */
     RawClient client() {
         return client;
     }
@@ -49,26 +49,26 @@ final class Stage implements AutoCloseable {
     }
 
     /** Sends a request on the connection of the scenario and records the response. */
-    <M extends ApiMessage> M ask(ApiMessage request, int version, Class<M> type) throws IOException {
-        return ask(client, request, version, type);
+    <M extends ApiMessage> M call(ApiMessage request, int version, Class<M> type) throws IOException {
+        return call(client, request, version, type);
     }
 
-    <M extends ApiMessage> M ask(RawClient over, ApiMessage request, int version, Class<M> type) throws IOException {
-        M response = over.call(request, version).as(type);
-        note(response, version);
+    <M extends ApiMessage> M call(RawClient connection, ApiMessage request, int version, Class<M> type) throws IOException {
+        M response = connection.call(request, version).as(type);
+        record(response, version);
         return response;
     }
 
     /** Sends a request that may time out, and records the response, the timeout, or the end of the connection. */
-    void askInVain(RawClient over, ApiMessage request, int version, int timeoutMs) throws IOException {
+    void callWithTimeout(RawClient connection, ApiMessage request, int version, int timeoutMs) throws IOException {
         String api = ApiKeys.forId(request.apiKey()).name + " v" + version;
-        over.socket().setSoTimeout(timeoutMs);
+        connection.socket().setSoTimeout(timeoutMs);
         try {
-            note(over.call(request, version).body(), version);
+            record(connection.call(request, version).body(), version);
         } catch (SocketTimeoutException e) {
-            note(api, "no response");
+            record(api, "no response");
         } catch (EOFException | SocketException e) {
-            note(api, "connection closed");
+            record(api, "connection closed");
         }
     }
 
@@ -81,15 +81,15 @@ final class Stage implements AutoCloseable {
                 .maxVersion();
     }
 
-    void note(ApiMessage response, int version) {
-        note(ApiKeys.forId(response.apiKey()).name + " v" + version, Normalizer.json(response, (short) version));
+    void record(ApiMessage response, int version) {
+        record(ApiKeys.forId(response.apiKey()).name + " v" + version, Normalizer.json(response, (short) version));
     }
 
-    void note(String label, String text) {
-        note(label, TextNode.valueOf(Normalizer.text(text)));
+    void record(String label, String text) {
+        record(label, TextNode.valueOf(Normalizer.text(text)));
     }
 
-    void note(String label, JsonNode response) {
+    void record(String label, JsonNode response) {
         transcript.set("%02d %s".formatted(transcript.size() + 1, label), response);
     }
 

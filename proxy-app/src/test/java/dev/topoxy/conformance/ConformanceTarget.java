@@ -13,7 +13,7 @@ import org.apache.kafka.clients.admin.Admin;
  * @param secured address for clients that log in; their permissions depend on ACLs
  * @param cluster cluster of the target
  */
-record Target(String name, String bootstrap, String secured, KafkaCluster cluster) {
+record ConformanceTarget(String name, String bootstrap, String secured, KafkaCluster cluster) {
 
     /** An existing topic with two partitions, which is the source topic of raw members. */
     static final String INPUT = "conformance-input";

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** A 4.3 broker with a heartbeat interval of one second and a session timeout of three seconds. */
-final class Brisk {
+final class FastHeartbeatBroker {
 
     static final String INPUT = "input";
     static final String OTHER_INPUT = "other-input";
@@ -22,7 +22,7 @@ final class Brisk {
 
     private static final Set<KafkaCluster> PREPARED = new HashSet<>();
 
-    private Brisk() {}
+    private FastHeartbeatBroker() {}
 
     static KafkaCluster cluster() {
         return prepared(SharedBrokers.of(SPEC));

@@ -10,27 +10,27 @@ import org.junit.jupiter.api.Assumptions;
  * A separate network whose connection can be cut. Packets are then lost without an error. It is a Linux network
  * namespace, which requires root permissions.
  */
-final class FarNetwork implements AutoCloseable {
+final class NetworkNamespace implements AutoCloseable {
 
     /** The address of this machine in the connection. */
-    static final String HERE = "10.213.31.1";
+    static final String HOST_ADDRESS = "10.213.31.1";
 
-    private static final String THERE = "10.213.31.2";
+    private static final String NAMESPACE_ADDRESS = "10.213.31.2";
     private static final String NAME = "topoxy-far";
-    private static final String CABLE = "topoxy-far0";
+    private static final String INTERFACE = "topoxy-far0";
 
-    private FarNetwork() {}
+    private NetworkNamespace() {}
 
     /** Creates the network, or skips the test with a reason if that is not possible. */
-    static FarNetwork connect() throws IOException, InterruptedException {
-        FarNetwork network = new FarNetwork();
+    static NetworkNamespace connect() throws IOException, InterruptedException {
+        NetworkNamespace network = new NetworkNamespace();
         for (String command : List.of(
                 "ip netns add " + NAME,
-                "ip link add " + CABLE + " type veth peer name topoxy-far1 netns " + NAME,
-                "ip addr add " + HERE + "/30 dev " + CABLE,
-                "ip link set " + CABLE + " up",
+                "ip link add " + INTERFACE + " type veth peer name topoxy-far1 netns " + NAME,
+                "ip addr add " + HOST_ADDRESS + "/30 dev " + INTERFACE,
+                "ip link set " + INTERFACE + " up",
                 "ip -n " + NAME + " link set lo up",
-                "ip -n " + NAME + " addr add " + THERE + "/30 dev topoxy-far1",
+                "ip -n " + NAME + " addr add " + NAMESPACE_ADDRESS + "/30 dev topoxy-far1",
                 "ip -n " + NAME + " link set topoxy-far1 up")) {
             String failure = run(command.split(" ", -1));
             if (!failure.isEmpty()) {
@@ -44,14 +44,14 @@ final class FarNetwork implements AutoCloseable {
     }
 
     /** Returns a command line that runs a command in the network. */
-    static List<String> there(String... command) {
+    static List<String> inside(String... command) {
         List<String> line = new ArrayList<>(List.of("ip", "netns", "exec", NAME));
         line.addAll(List.of(command));
         return line;
     }
 
     void cut() throws IOException, InterruptedException {
-        run("ip", "link", "set", CABLE, "down");
+        run("ip", "link", "set", INTERFACE, "down");
     }
 
     /** Runs a command and returns its output on both streams. */
@@ -69,6 +69,6 @@ final class FarNetwork implements AutoCloseable {
     @Override
     public void close() throws IOException, InterruptedException {
         run("ip", "netns", "del", NAME);
-        run("ip", "link", "del", CABLE);
+        run("ip", "link", "del", INTERFACE);
     }
 }

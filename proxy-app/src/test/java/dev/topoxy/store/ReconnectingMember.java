@@ -23,7 +23,7 @@ import org.awaitility.Awaitility;
  * A member of a streams group that sends single requests through a proxy. It can reconnect after a restart of the
  * proxy.
  */
-final class RawMember implements AutoCloseable {
+final class ReconnectingMember implements AutoCloseable {
 
     private static final byte SOURCE = 1;
 
@@ -33,7 +33,7 @@ final class RawMember implements AutoCloseable {
     private RawClient coordinator;
     private int epoch;
 
-    RawMember(String proxy, String group) throws IOException {
+    ReconnectingMember(String proxy, String group) throws IOException {
         this.proxy = proxy;
         this.group = group;
         this.coordinator = toCoordinator();

@@ -5,13 +5,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the report for the build output. */
-final class Report {
+final class ConformanceReport {
 
-    private Report() {}
+    private ConformanceReport() {}
 
     /** Returns all unexpected differences, followed by a summary. */
     static String of(List<Outcome> outcomes) {
-        long differ = outcomes.stream().filter(Outcome::differs).count();
+        long differing = outcomes.stream().filter(Outcome::differs).count();
         return outcomes.stream()
                         .flatMap(outcome -> Stream.concat(
                                 outcome.failures().stream()
@@ -19,6 +19,6 @@ final class Report {
                                 outcome.unexpected().stream().map(Difference::toString)))
                         .map(line -> line + "\n")
                         .collect(Collectors.joining("", "\n", ""))
-                + "conformance: %d scenarios, %d differ".formatted(outcomes.size(), differ);
+                + "conformance: %d scenarios, %d differ".formatted(outcomes.size(), differing);
     }
 }

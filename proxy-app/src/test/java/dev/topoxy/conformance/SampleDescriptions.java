@@ -8,13 +8,13 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 
 /** Topology descriptions in the format of a push. */
-final class Descriptions {
+final class SampleDescriptions {
 
     static final byte SOURCE = 1;
     static final byte PROCESSOR = 2;
     static final byte SINK = 3;
 
-    private Descriptions() {}
+    private SampleDescriptions() {}
 
     static TopologyDescriptionNode node(String name, byte type, String... successors) {
         return new TopologyDescriptionNode().setName(name).setNodeType(type).setSuccessors(List.of(successors));
