@@ -90,17 +90,17 @@ class LauncherTest {
         Files.createDirectories(jar.getParent());
         Files.writeString(jar, "a");
         String java = java(version);
-        Result made = run(program, Map.of("JAVA_HOME", java, "TOPOXY_SHARE_CLASSES", "yes"), "ignored");
-        String archive = made.text()
+        Result training = run(program, Map.of("JAVA_HOME", java, "TOPOXY_SHARE_CLASSES", "yes"), "ignored");
+        String archive = training.text()
                 .lines()
                 .filter(line -> line.startsWith(option))
                 .findFirst()
                 .orElseThrow()
                 .substring(option.length());
-        assertThat(made.text().lines())
+        assertThat(training.text().lines())
                 .contains("dev.topoxy.app.CdsTrainingRun")
                 .doesNotContain("ignored");
-        assertThat(made.exitCode()).isZero();
+        assertThat(training.exitCode()).isZero();
         Files.writeString(Path.of(archive), "x");
 
         assertThat(run(program, Map.of("JAVA_HOME", java), "--check").text().lines())
@@ -117,8 +117,8 @@ class LauncherTest {
         Files.createDirectories(home.resolve("lib"));
         Files.writeString(home.resolve("lib/proxy-app.jar"), "a");
         String java = java("25.0.3");
-        Result made = run(program, Map.of("JAVA_HOME", java, "TOPOXY_SHARE_CLASSES", "yes"));
-        String cache = made.text()
+        Result training = run(program, Map.of("JAVA_HOME", java, "TOPOXY_SHARE_CLASSES", "yes"));
+        String cache = training.text()
                 .lines()
                 .filter(line -> line.startsWith("-XX:AOTCache="))
                 .findFirst()
@@ -151,11 +151,11 @@ class LauncherTest {
     @Test
     void the_container_image_uses_the_same_jvm_options_as_the_launcher() throws Exception {
         Result result = run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("25.0.3")));
-        String[] ofTheImage = Files.readString(Path.of("..", "docker", "options", "jvm"))
+        String[] imageOptions = Files.readString(Path.of("..", "docker", "options", "jvm"))
                 .strip()
                 .split(" ", -1);
         assertThat(result.text().lines().takeWhile(option -> !option.startsWith("-Dtopoxy.home=")))
-                .containsExactly(ofTheImage);
+                .containsExactly(imageOptions);
     }
 
     @Test

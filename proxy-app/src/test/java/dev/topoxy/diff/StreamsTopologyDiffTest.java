@@ -49,10 +49,10 @@ class StreamsTopologyDiffTest {
      * Returns a topology that counts orders by product and joins product names. Kafka Streams generates most of its
      * names.
      */
-    private static Topology counting(boolean tidied, boolean named) {
+    private static Topology counting(boolean withExtraStep, boolean named) {
         var builder = new StreamsBuilder();
         KStream<String, String> orders = builder.stream("orders");
-        if (tidied) {
+        if (withExtraStep) {
             orders = orders.mapValues(value -> value.trim());
         }
         var byProduct = orders.selectKey((customer, product) -> product).groupByKey();
@@ -305,10 +305,10 @@ class StreamsTopologyDiffTest {
     }
 
     /** Joins a table without a name. Kafka Streams numbers its store after the operators before it. */
-    private static ClientTopology withCustomers(boolean tidied, Map<String, String> settings) {
+    private static ClientTopology withCustomers(boolean withExtraStep, Map<String, String> settings) {
         var builder = new StreamsBuilder();
         KStream<String, String> orders = builder.stream("orders");
-        if (tidied) {
+        if (withExtraStep) {
             orders = orders.mapValues(value -> value.trim());
         }
         orders.join(builder.<String, String>table("customers"), (order, customer) -> customer)

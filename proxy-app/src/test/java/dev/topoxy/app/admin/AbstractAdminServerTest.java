@@ -105,7 +105,7 @@ abstract class AbstractAdminServerTest {
     }
 
     /** Sends a request on a new connection, which stays open after the response. */
-    Socket kept(String path) throws IOException {
+    Socket keepAlive(String path) throws IOException {
         Socket socket = new Socket(listen.host(), listen.port());
         socket.setSoTimeout(20_000);
         socket.getOutputStream()

@@ -59,16 +59,16 @@ abstract class AbstractApiTest {
     }
 
     void serve(TopologyHistory history) throws IOException {
-        GroupCatalog catalogue = new GroupCatalog(
+        GroupCatalog catalog = new GroupCatalog(
                 "main",
                 registry,
                 Optional.of(history),
                 name -> deployment,
                 new TopologySummaryCache(AdminPorts.share()),
                 InstantSource.system());
-        List<Route> routes = new ArrayList<>(GroupApi.all(List.of(catalogue), new Drawings()));
+        List<Route> routes = new ArrayList<>(GroupApi.all(List.of(catalog), new Drawings()));
         routes.addAll(ApplicationApi.routes(List.of(new Applications(
-                catalogue, Fleet.of(registry), new ReportedMetrics("orders"), () -> ReportedMetrics.NOW))));
+                catalog, Fleet.of(registry), new ReportedMetrics("orders"), () -> ReportedMetrics.NOW))));
         routes.addAll(LogApi.routes());
         routes.addAll(PageFiles.routes(() -> {}));
         routes.addAll(new Health().routes());

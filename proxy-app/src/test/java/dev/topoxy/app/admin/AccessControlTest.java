@@ -21,9 +21,9 @@ class AccessControlTest extends AbstractAdminServerTest {
         assertThat(request("GET /echo/x", "Host: evil.example:80")).contains("admin.allowed.hosts");
         assertThat(request("GET /echo/x", "Host:")).startsWith("HTTP/1.1 403");
         assertThat(raw("GET /livez HTTP/1.0\r\n\r\n")).contains(" 200 ");
-        for (String own :
+        for (String allowed :
                 List.of("localhost", "localhost:1", "127.0.0.1", "[::1]:9190", "10.1.2.3", "Proxy.Example:1")) {
-            assertThat(request("GET /echo/x", "Host: " + own)).as(own).startsWith("HTTP/1.1 200");
+            assertThat(request("GET /echo/x", "Host: " + allowed)).as(allowed).startsWith("HTTP/1.1 200");
         }
     }
 
@@ -79,7 +79,7 @@ class AccessControlTest extends AbstractAdminServerTest {
     @Test
     void a_request_without_the_token_closes_the_connection() throws Exception {
         start(Optional.of(TOKEN), AdminConfig.Open.HEALTH);
-        try (Socket socket = kept("/echo/x")) {
+        try (Socket socket = keepAlive("/echo/x")) {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 401");
         }

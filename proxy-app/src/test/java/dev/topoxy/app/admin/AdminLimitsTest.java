@@ -23,7 +23,7 @@ class AdminLimitsTest extends AbstractAdminServerTest {
         List<Socket> open = new ArrayList<>();
         try {
             for (int i = 0; i < 200; i++) {
-                Socket socket = kept("/livez");
+                Socket socket = keepAlive("/livez");
                 open.add(socket);
                 assertThat(socket.getInputStream().read()).as("response %s", i).isEqualTo('H');
             }
@@ -45,7 +45,7 @@ class AdminLimitsTest extends AbstractAdminServerTest {
             trusted.getOutputStream().write((line.formatted(1) + "\r\n").getBytes(StandardCharsets.US_ASCII));
             assertThat(trusted.getInputStream().read()).isEqualTo('H');
             for (int i = 0; i < 200; i++) {
-                Socket socket = kept("/livez");
+                Socket socket = keepAlive("/livez");
                 open.add(socket);
                 assertThat(socket.getInputStream().read()).as("response %s", i).isEqualTo('H');
             }
@@ -63,9 +63,9 @@ class AdminLimitsTest extends AbstractAdminServerTest {
     @Test
     void metrics_are_returned_while_the_api_is_stuck() throws Exception {
         start();
-        try (Socket one = kept("/stuck");
-                Socket other = kept("/stuck");
-                Socket third = kept("/stuck")) {
+        try (Socket one = keepAlive("/stuck");
+                Socket other = keepAlive("/stuck");
+                Socket third = keepAlive("/stuck")) {
             assertThat(List.of(one, other, third)).allMatch(Socket::isConnected);
             assertThat(request("GET /metrics")).startsWith("HTTP/1.1 200");
         }

@@ -16,9 +16,9 @@ class AdminServerTest extends AbstractAdminServerTest {
     void pipelined_requests_get_their_responses_in_order() throws Exception {
         start();
         String host = "Host: " + listen + "\r\n";
-        String answers = raw("GET /echo/1 HTTP/1.1\r\n" + host + "\r\nGET /livez HTTP/1.1\r\n" + host
+        String responses = raw("GET /echo/1 HTTP/1.1\r\n" + host + "\r\nGET /livez HTTP/1.1\r\n" + host
                 + "\r\nGET /echo/3 HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n");
-        assertThat(answers).containsSubsequence("{\"text\":\"1\"}", "alive", "{\"text\":\"3\"}");
+        assertThat(responses).containsSubsequence("{\"text\":\"1\"}", "alive", "{\"text\":\"3\"}");
     }
 
     @Test

@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
 /** Tests the admin port with TLS, also with clients that use another protocol. */
 class AdminTlsTest {
 
-    private static final Duration SOON = Duration.ofMillis(300);
-    private static final Duration LATER = Duration.ofMinutes(1);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
     private static final String HALF_A_REQUEST = "GET /livez HTTP/1.1\r\nHost: localhost\r\n";
 
     @TempDir
@@ -147,7 +147,7 @@ class AdminTlsTest {
     }
 
     /** Sends bytes and returns everything that the server sends until it closes the connection. */
-    private String said(byte... bytes) throws IOException {
+    private String exchange(byte... bytes) throws IOException {
         try (Socket socket = new Socket(listen.host(), listen.port())) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(bytes);
@@ -167,7 +167,7 @@ class AdminTlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void the_java_http_client_works_with_tls(String protocol) throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
         SSLContext context = trusting(first);
         var parameters = context.getDefaultSSLParameters();
         parameters.setProtocols(new String[] {protocol});
@@ -183,7 +183,7 @@ class AdminTlsTest {
 
     @Test
     void a_new_certificate_is_used_for_new_connections_and_closes_none() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
         try (SSLSocket before = connect(trusting(first))) {
             Files.move(
                     Files.copy(second.keystore(), directory.resolve("being-written.p12")),
@@ -218,7 +218,7 @@ class AdminTlsTest {
 
     @Test
     void with_tls_requests_may_use_any_host_name_but_not_come_from_another_web_site() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
         assertThat(clusters("Origin: https://topoxy.example")).startsWith("HTTP/1.1 200");
         assertThat(clusters("Origin: https://evil.example")).startsWith("HTTP/1.1 403");
         assertThat(clusters("Sec-Fetch-Site: cross-site")).startsWith("HTTP/1.1 403");
@@ -236,7 +236,7 @@ class AdminTlsTest {
 
     @Test
     void clients_without_a_trusted_certificate_are_rejected_if_one_is_required() throws Exception {
-        startSecured(LATER, ClientAuthentication.REQUIRED);
+        startSecured(LONG_TIMEOUT, ClientAuthentication.REQUIRED);
         SSLContext known = HttpClientTls.context(Optional.of(first.pem()), Optional.of(second.pem()));
 
         assertThat(get(HttpClient.newBuilder().sslContext(known).build()).statusCode())
@@ -249,9 +249,9 @@ class AdminTlsTest {
 
     @Test
     void http_on_the_tls_port_gets_a_hint_to_use_https() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
 
-        assertThat(said((HALF_A_REQUEST + "\r\n").getBytes(StandardCharsets.US_ASCII)))
+        assertThat(exchange((HALF_A_REQUEST + "\r\n").getBytes(StandardCharsets.US_ASCII)))
                 .startsWith("HTTP/1.1 400")
                 .contains("requires TLS. Use an https:// URL");
         assertOneLine("received a plain HTTP request, but this port requires TLS");
@@ -259,39 +259,39 @@ class AdminTlsTest {
 
     @Test
     void invalid_data_on_the_tls_port_is_logged_in_one_line() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
 
-        assertThat(said(new byte[] {0, 0, 0, 9})).isEmpty();
+        assertThat(exchange(new byte[] {0, 0, 0, 9})).isEmpty();
         assertOneLine("received neither TLS nor HTTP");
     }
 
     @Test
     void a_failed_tls_handshake_is_logged_in_one_line() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
 
-        said(new byte[] {22, 3, 1, 0, 5, 2, 0, 0, 1, 0});
+        exchange(new byte[] {22, 3, 1, 0, 5, 2, 0, 0, 1, 0});
         assertOneLine("TLS handshake failed");
     }
 
     @Test
     void a_tls_handshake_of_many_megabytes_is_rejected_and_logged_in_one_line() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
 
-        said(Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, -1, -1, -1}, 5 + 16384));
+        exchange(Arrays.copyOf(new byte[] {22, 3, 1, 64, 0, 1, -1, -1, -1}, 5 + 16384));
         assertOneLine("TLS handshake failed", "exceeds");
     }
 
     @Test
     void an_incomplete_tls_handshake_times_out() throws Exception {
-        startSecured(SOON);
+        startSecured(SHORT_TIMEOUT);
 
-        assertThat(said((byte) 22)).isEmpty();
+        assertThat(exchange((byte) 22)).isEmpty();
         assertOneLine("no complete TLS handshake within handshake.timeout.ms of 300");
     }
 
     @Test
     void an_incomplete_request_times_out_with_and_without_tls() throws Exception {
-        startSecured(SOON);
+        startSecured(SHORT_TIMEOUT);
         try (SSLSocket slow = connect(trusting(first))) {
             slow.getOutputStream().write(HALF_A_REQUEST.getBytes(StandardCharsets.US_ASCII));
             assertThat(slow.getInputStream().readAllBytes()).isEmpty();
@@ -299,15 +299,15 @@ class AdminTlsTest {
         assertOneLine("no complete request within handshake.timeout.ms of 300");
         server.ifPresent(AdminServer::close);
         lines.clear();
-        startPlain(SOON);
+        startPlain(SHORT_TIMEOUT);
 
-        assertThat(said(HALF_A_REQUEST.getBytes(StandardCharsets.US_ASCII))).isEmpty();
+        assertThat(exchange(HALF_A_REQUEST.getBytes(StandardCharsets.US_ASCII))).isEmpty();
         assertOneLine("no complete request");
     }
 
     @Test
     void an_incomplete_later_request_times_out() throws Exception {
-        startPlain(SOON);
+        startPlain(SHORT_TIMEOUT);
 
         String whole = HALF_A_REQUEST + "\r\n";
         try (Socket socket = new Socket(listen.host(), listen.port())) {
@@ -323,15 +323,15 @@ class AdminTlsTest {
 
     @Test
     void connections_without_data_are_closed_without_a_log_line() throws Exception {
-        startSecured(SOON);
+        startSecured(SHORT_TIMEOUT);
 
-        assertThat(said()).isEmpty();
+        assertThat(exchange()).isEmpty();
         assertThat(lines).isEmpty();
     }
 
     @Test
     void a_tls_handshake_on_the_plaintext_port_is_reported() throws Exception {
-        startPlain(LATER);
+        startPlain(LONG_TIMEOUT);
 
         assertThatThrownBy(() -> connect(trusting(first))).isInstanceOf(IOException.class);
         assertOneLine("received a TLS handshake, but admin.tls is not set: use an http:// URL, or set admin.tls");
@@ -339,20 +339,20 @@ class AdminTlsTest {
 
     @Test
     void invalid_data_on_the_plaintext_port_is_reported() throws Exception {
-        startPlain(LATER);
+        startPlain(LONG_TIMEOUT);
 
-        assertThat(said("\u0001\u0002 nonsense\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThat(exchange("\u0001\u0002 nonsense\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .startsWith("HTTP/1.1 400");
         assertOneLine("received an invalid or too large HTTP request");
     }
 
-    private String asked(String... arguments) throws CommandException {
+    private String runGroups(String... arguments) throws CommandException {
         return Command.named("groups").orElseThrow().run(List.of(arguments), Map.of());
     }
 
-    private String refusal(String... arguments) {
+    private String groupsError(String... arguments) {
         try {
-            return "printed " + asked(arguments);
+            return "printed " + runGroups(arguments);
         } catch (CommandException e) {
             return String.valueOf(e.getMessage());
         }
@@ -360,37 +360,37 @@ class AdminTlsTest {
 
     @Test
     void the_command_line_uses_tls_and_names_the_missing_option_if_it_fails() throws Exception {
-        startSecured(LATER);
+        startSecured(LONG_TIMEOUT);
         String url = "https://localhost:" + listen.port();
         String ca = first.pem().toString();
 
-        assertThat(asked("--admin", url, "--ca", ca)).contains("No Streams group");
-        assertThat(refusal("--admin", url)).contains("is not trusted: set --ca");
-        assertThat(refusal("--admin", url, "--ca", second.pem().toString())).contains("set --ca");
-        assertThat(refusal("--admin", url.replace("localhost", "127.0.0.1"), "--ca", ca))
+        assertThat(runGroups("--admin", url, "--ca", ca)).contains("No Streams group");
+        assertThat(groupsError("--admin", url)).contains("is not trusted: set --ca");
+        assertThat(groupsError("--admin", url, "--ca", second.pem().toString())).contains("set --ca");
+        assertThat(groupsError("--admin", url.replace("localhost", "127.0.0.1"), "--ca", ca))
                 .contains("set --admin to a host name that its certificate contains");
-        assertThat(refusal("--admin", url.replace("https", "http"))).contains("requires TLS. Use an https:// URL");
-        assertThat(refusal("--admin", url, "--ca", directory.resolve("none.pem").toString()))
+        assertThat(groupsError("--admin", url.replace("https", "http"))).contains("requires TLS. Use an https:// URL");
+        assertThat(groupsError("--admin", url, "--ca", directory.resolve("none.pem").toString()))
                 .contains("none.pem: does not exist");
     }
 
     @Test
     void the_command_line_sends_a_required_client_certificate() throws Exception {
-        startSecured(LATER, ClientAuthentication.REQUIRED);
+        startSecured(LONG_TIMEOUT, ClientAuthentication.REQUIRED);
         String url = "https://localhost:" + listen.port();
         String ca = first.pem().toString();
 
-        assertThat(asked("--admin", url, "--ca", ca, "--cert", second.pem().toString()))
+        assertThat(runGroups("--admin", url, "--ca", ca, "--cert", second.pem().toString()))
                 .contains("No Streams group");
-        assertThat(refusal("--admin", url, "--ca", ca))
+        assertThat(groupsError("--admin", url, "--ca", ca))
                 .contains("the server requires a client certificate: set --cert");
     }
 
     @Test
     void the_command_line_reports_a_server_without_tls() throws Exception {
-        startPlain(LATER);
+        startPlain(LONG_TIMEOUT);
 
-        assertThat(refusal("--admin", "https://localhost:" + listen.port()))
+        assertThat(groupsError("--admin", "https://localhost:" + listen.port()))
                 .contains("if the server uses plain HTTP, start the value of --admin with http://");
     }
 }

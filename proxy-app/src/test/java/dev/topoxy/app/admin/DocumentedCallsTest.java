@@ -88,7 +88,7 @@ class DocumentedCallsTest {
                 AccessControl.Access.METRICS,
                 (request, arguments) -> AdminResponse.uncached(200, Metrics.CONTENT_TYPE, new Metrics().scrape())));
         try (MemoryTopologyStore store = store()) {
-            GroupCatalog catalogue = new GroupCatalog(
+            GroupCatalog catalog = new GroupCatalog(
                     "main",
                     new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime),
                     Optional.of(store),
@@ -96,9 +96,9 @@ class DocumentedCallsTest {
                     new TopologySummaryCache(AdminPorts.share()),
                     InstantSource.system());
             routes.addAll(LogApi.routes());
-            routes.addAll(GroupApi.all(List.of(catalogue), new Drawings()));
+            routes.addAll(GroupApi.all(List.of(catalog), new Drawings()));
             routes.addAll(ApplicationApi.routes(List.of(new Applications(
-                    catalogue,
+                    catalog,
                     Fleet.of(new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime)),
                     LiveMetrics.NONE,
                     InstantSource.system()))));

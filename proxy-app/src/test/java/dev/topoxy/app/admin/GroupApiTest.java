@@ -43,12 +43,12 @@ class GroupApiTest extends AbstractApiTest {
         pushOrders();
         JsonNode group = json(groupPath("orders"));
         assertThat(group.get("state").textValue()).isEqualTo("stored");
-        JsonNode facts = group.get("description");
-        assertThat(texts(facts.get("reads"))).containsExactly("p-orders", "p-products");
-        assertThat(texts(facts.get("writes"))).containsExactly("p-order-totals");
-        assertThat(texts(facts.get("internalTopics"))).containsExactly("orders-by-product-repartition");
-        assertThat(texts(facts.get("stores"))).containsExactly("products-by-id", "totals");
-        assertThat(facts.get("bytes").intValue()).isBetween(100, 5_000);
+        JsonNode summary = group.get("description");
+        assertThat(texts(summary.get("reads"))).containsExactly("p-orders", "p-products");
+        assertThat(texts(summary.get("writes"))).containsExactly("p-order-totals");
+        assertThat(texts(summary.get("internalTopics"))).containsExactly("orders-by-product-repartition");
+        assertThat(texts(summary.get("stores"))).containsExactly("products-by-id", "totals");
+        assertThat(summary.get("bytes").intValue()).isBetween(100, 5_000);
     }
 
     @Test
@@ -175,9 +175,9 @@ class GroupApiTest extends AbstractApiTest {
 
     @Test
     void text_from_clients_cannot_control_a_terminal() throws Exception {
-        String steering = "\u001b[2J\u009b31m\r\b\u202e\u2028x\nSource: forged";
-        push("g", new Uuid(1, 1), Described.small(steering, "p", "kept", "out"));
-        push("g", new Uuid(1, 2), Described.small(steering, steering, steering, steering));
+        String controlCharacters = "\u001b[2J\u009b31m\r\b\u202e\u2028x\nSource: forged";
+        push("g", new Uuid(1, 1), Described.small(controlCharacters, "p", "kept", "out"));
+        push("g", new Uuid(1, 2), Described.small(controlCharacters, controlCharacters, controlCharacters, controlCharacters));
         for (String form : List.of(
                 "",
                 "/history",

@@ -35,7 +35,7 @@ public class RelayBenchmark {
     @Param({"12", "17"})
     public short fetchVersion;
 
-    private final AddressMap map = Frames.map();
+    private final AddressMap map = BenchmarkFrames.map();
     private EmbeddedChannel channel;
     private List<ByteBuf> megabyte;
     private List<ByteBuf> heartbeat;
@@ -43,8 +43,8 @@ public class RelayBenchmark {
     @Setup
     public void fill() {
         channel = new EmbeddedChannel(FrameDecoder.forResponses(new Router()));
-        megabyte = Frames.reads(Frames.fetch(fetchVersion, 4, MEBIBYTE / 4));
-        heartbeat = Frames.reads(PooledByteBufAllocator.DEFAULT.buffer().writeInt(60).writeZero(60));
+        megabyte = BenchmarkFrames.reads(BenchmarkFrames.fetch(fetchVersion, 4, MEBIBYTE / 4));
+        heartbeat = BenchmarkFrames.reads(PooledByteBufAllocator.DEFAULT.buffer().writeInt(60).writeZero(60));
     }
 
     @Benchmark

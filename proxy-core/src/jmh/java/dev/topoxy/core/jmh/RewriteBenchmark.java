@@ -34,7 +34,7 @@ public class RewriteBenchmark {
     @Param({"10", "1000", "100000"})
     public int partitions;
 
-    private final AddressMap map = Frames.map();
+    private final AddressMap map = BenchmarkFrames.map();
     private final PooledByteBufAllocator allocator = PooledByteBufAllocator.DEFAULT;
     private ByteBuf metadata;
     private List<ByteBuf> metadataReads;
@@ -42,9 +42,9 @@ public class RewriteBenchmark {
 
     @Setup
     public void fill() {
-        metadata = Messages.responseFrame(allocator, ApiKeys.METADATA, METADATA, 1, Frames.metadata(partitions));
-        metadataReads = Frames.reads(metadata.duplicate());
-        fetchReads = Frames.reads(Frames.fetch(FETCH, partitions, FETCH_RECORD_BYTES));
+        metadata = Messages.responseFrame(allocator, ApiKeys.METADATA, METADATA, 1, BenchmarkFrames.metadata(partitions));
+        metadataReads = BenchmarkFrames.reads(metadata.duplicate());
+        fetchReads = BenchmarkFrames.reads(BenchmarkFrames.fetch(FETCH, partitions, FETCH_RECORD_BYTES));
     }
 
     @Benchmark

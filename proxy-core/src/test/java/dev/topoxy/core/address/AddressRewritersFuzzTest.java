@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.topoxy.core.support.AllocationMeter;
-import dev.topoxy.core.support.Pieces;
+import dev.topoxy.core.support.SplitPositions;
 import dev.topoxy.core.wire.MalformedFrameException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -47,10 +47,10 @@ class AddressRewritersFuzzTest {
     void broker_addresses_are_replaced_and_nothing_else_changes(FuzzedDataProvider data) {
         ApiKeys api = data.pickValue(APIS);
         short version = (short) data.consumeInt(api.oldestVersion(), api.latestVersion());
-        int[] cuts = Pieces.cuts(data, Feed.FIRST, Feed.FIRST);
+        int[] cuts = SplitPositions.cuts(data, ChunkFeeder.FIRST, ChunkFeeder.FIRST);
         byte[] frame = frame(data.consumeRemainingAsBytes());
-        Feed feed = new Feed();
-        if (rewriter(api, version, feed).isEmpty()) {
+        ChunkFeeder feeder = new ChunkFeeder();
+        if (rewriter(api, version, feeder).isEmpty()) {
             read(api, version, frame)
                     .ifPresent(passed -> assertThat(hosts(passed.body())).isEmpty());
             return;
@@ -59,15 +59,15 @@ class AddressRewritersFuzzTest {
         byte[][] out = new byte[1][];
         AllocationMeter.assertTakesAtMost(
                 (long) BYTES_PER_BYTE * frame.length + OVERHEAD, MalformedFrameException.class, () -> {
-                    FrameRewriter rewriter = rewriter(api, version, feed).orElseThrow();
+                    FrameRewriter rewriter = rewriter(api, version, feeder).orElseThrow();
                     try {
-                        out[0] = feed.through(rewriter, frame, cuts);
+                        out[0] = feeder.rewrite(rewriter, frame, cuts);
                     } finally {
                         rewriter.abandon();
                     }
                 });
 
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
         if (out[0] != null) {
             Optional<SampleResponse> whole =
                     read(api, version, frame).filter(sample -> Arrays.equals(sample.frame(), frame));
@@ -90,12 +90,12 @@ class AddressRewritersFuzzTest {
             assertThat(out).hasSameSizeAs(frame);
         } else {
             given.ifPresent(sample -> assertThat(passed.orElseThrow().frame())
-                    .isEqualTo(Expected.translated(sample).frame()));
+                    .isEqualTo(ExpectedResponses.translated(sample).frame()));
         }
     }
 
-    private static Optional<FrameRewriter> rewriter(ApiKeys api, short version, Feed feed) {
-        return AddressRewriters.forResponse(api.id, version, new TestMap(), feed.allocator());
+    private static Optional<FrameRewriter> rewriter(ApiKeys api, short version, ChunkFeeder feeder) {
+        return AddressRewriters.forResponse(api.id, version, new TestAddressMap(), feeder.allocator());
     }
 
     private static boolean streamed(ApiKeys api) {
@@ -103,7 +103,7 @@ class AddressRewritersFuzzTest {
     }
 
     private static byte[] frame(byte[] content) {
-        return ByteBuffer.allocate(Feed.FIRST + content.length)
+        return ByteBuffer.allocate(ChunkFeeder.FIRST + content.length)
                 .putInt(Integer.BYTES + content.length)
                 .putInt(SampleResponse.CORRELATION_ID)
                 .put(content)

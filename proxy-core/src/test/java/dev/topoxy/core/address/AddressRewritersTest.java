@@ -39,11 +39,11 @@ class AddressRewritersTest {
     private static final int SEEDS = 16;
     private static final int SMALL_FRAME = 500;
 
-    private final Feed feed = new Feed();
+    private final ChunkFeeder feeder = new ChunkFeeder();
 
     record Case(ApiKeys api, short version) {
         SampleResponse sample(int seed) {
-            return Samples.of(api, version, seed);
+            return SampleResponses.of(api, version, seed);
         }
 
         boolean streamed() {
@@ -62,12 +62,12 @@ class AddressRewritersTest {
     }
 
     static Stream<Case> streamedVersions() {
-        return allVersions().filter(c -> c.streamed() && rewriter(c, new TestMap(), new Feed()) != null);
+        return allVersions().filter(c -> c.streamed() && rewriter(c, new TestAddressMap(), new ChunkFeeder()) != null);
     }
 
     @AfterEach
     void allBuffersAreReleased() {
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -76,8 +76,8 @@ class AddressRewritersTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             SampleResponse sample = c.sample(seed);
             byte[] frame = sample.frame();
-            FrameRewriter rewriter = rewriter(c, new TestMap(), feed);
-            byte[] out = rewriter == null ? frame : feed.through(rewriter, frame);
+            FrameRewriter rewriter = rewriter(c, new TestAddressMap(), feeder);
+            byte[] out = rewriter == null ? frame : feeder.rewrite(rewriter, frame);
             assertTranslated(sample, out);
         }
     }
@@ -89,7 +89,7 @@ class AddressRewritersTest {
             SampleResponse sample = c.sample(seed);
             byte[] frame = sample.frame();
             for (int[] cuts : splits(frame, seed)) {
-                assertTranslated(sample, feed.through(rewriterOf(c, new TestMap()), frame, cuts));
+                assertTranslated(sample, feeder.rewrite(rewriterOf(c, new TestAddressMap()), frame, cuts));
             }
         }
     }
@@ -101,16 +101,16 @@ class AddressRewritersTest {
             SampleResponse sample = c.sample(seed);
             byte[] frame = sample.frame();
             for (int[] cuts : splits(frame, seed)) {
-                byte[] out = feed.through(rewriterOf(c, new TestMap()), frame, cuts);
+                byte[] out = feeder.rewrite(rewriterOf(c, new TestAddressMap()), frame, cuts);
                 assertThat(out).hasSameSizeAs(frame);
                 assertThat(new String(out, StandardCharsets.ISO_8859_1)).doesNotContain(SampleFields.HOST_MARK);
                 SampleResponse read = SampleResponse.read(out, sample);
                 SampleResponse expected = sample.copy();
                 boolean masked = read.body().unknownTaggedFields().stream()
                         .anyMatch(tag -> tag.tag() == NodeEndpointsMask.UNKNOWN_TAG && isZeros(tag.data()));
-                boolean hadEndpoints = Expected.strip(expected.body());
+                boolean hadEndpoints = ExpectedResponses.strip(expected.body());
                 assertThat(masked).isEqualTo(hadEndpoints);
-                assertThat(Expected.strip(read.body()))
+                assertThat(ExpectedResponses.strip(read.body()))
                         .as("response has node endpoints")
                         .isFalse();
                 assertThat(read.frame()).isEqualTo(expected.frame());
@@ -124,16 +124,16 @@ class AddressRewritersTest {
     @ParameterizedTest
     @MethodSource("allVersions")
     void broker_addresses_are_learned_from_complete_frames(Case c) {
-        TestMap map = new TestMap();
+        TestAddressMap map = new TestAddressMap();
         for (int seed = 0; seed < SEEDS; seed++) {
-            FrameRewriter rewriter = rewriter(c, map, feed);
+            FrameRewriter rewriter = rewriter(c, map, feeder);
             if (rewriter != null) {
-                feed.through(rewriter, c.sample(seed).frame());
+                feeder.rewrite(rewriter, c.sample(seed).frame());
                 assertThat(map.met)
                         .allSatisfy((id, address) -> assertThat(address.host()).startsWith(SampleFields.HOST_MARK));
             }
         }
-        boolean carriesAddresses = rewriter(c, map, feed) != null;
+        boolean carriesAddresses = rewriter(c, map, feeder) != null;
         assertThat(map.met.isEmpty()).isNotEqualTo(carriesAddresses);
         boolean carriesClusterId = c.api == ApiKeys.DESCRIBE_CLUSTER || (c.api == ApiKeys.METADATA && c.version >= 2);
         assertThat(map.clusterIds.isEmpty()).isNotEqualTo(carriesClusterId);
@@ -145,16 +145,16 @@ class AddressRewritersTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             byte[] frame = c.sample(seed).frame();
             for (int buffers = 0; buffers < 2; buffers++) {
-                ByteBufAllocator scarce = new ScarceAllocator(feed.allocator(), buffers);
-                AddressRewriters.forResponse(c.api.id, c.version, new TestMap(), scarce)
+                ByteBufAllocator scarce = new ScarceAllocator(feeder.allocator(), buffers);
+                AddressRewriters.forResponse(c.api.id, c.version, new TestAddressMap(), scarce)
                         .ifPresent(rewriter -> {
                             try {
-                                rewriter.rewrite(feed.chunk(frame, 0, frame.length), ByteBuf::release);
+                                rewriter.rewrite(feeder.chunk(frame, 0, frame.length), ByteBuf::release);
                             } catch (OutOfMemoryError e) {
                                 rewriter.abandon();
                             }
                         });
-                assertThat(feed.bytesHeld()).isZero();
+                assertThat(feeder.allocatedBytes()).isZero();
             }
         }
     }
@@ -202,17 +202,17 @@ class AddressRewritersTest {
     /** Finds addresses in the schemas of kafka-clients. */
     @Test
     void every_response_with_broker_addresses_has_a_rewriter() {
-        Set<ApiKeys> naming = EnumSet.noneOf(ApiKeys.class);
+        Set<ApiKeys> withAddresses = EnumSet.noneOf(ApiKeys.class);
         for (ApiKeys api : ApiKeys.apisForListener(ApiMessageType.ListenerType.BROKER)) {
             for (Schema version : api.messageType.responseSchemas()) {
                 if (version != null && namesAddress(version)) {
-                    naming.add(api);
+                    withAddresses.add(api);
                 }
             }
         }
         // These addresses are endpoints for interactive queries of Streams applications.
-        naming.removeAll(Set.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_DESCRIBE));
-        assertThat(AddressRewriters.apis()).containsExactlyInAnyOrderElementsOf(naming);
+        withAddresses.removeAll(Set.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_DESCRIBE));
+        assertThat(AddressRewriters.apis()).containsExactlyInAnyOrderElementsOf(withAddresses);
     }
 
     private static boolean namesAddress(Type type) {
@@ -233,20 +233,20 @@ class AddressRewritersTest {
     @Test
     void apis_without_addresses_and_unknown_apis_have_no_rewriter() {
         ByteBufAllocator alloc = ByteBufAllocator.DEFAULT;
-        assertThat(AddressRewriters.forResponse(ApiKeys.HEARTBEAT.id, (short) 4, new TestMap(), alloc))
+        assertThat(AddressRewriters.forResponse(ApiKeys.HEARTBEAT.id, (short) 4, new TestAddressMap(), alloc))
                 .isEmpty();
-        assertThat(AddressRewriters.forResponse((short) 9999, (short) 0, new TestMap(), alloc))
+        assertThat(AddressRewriters.forResponse((short) 9999, (short) 0, new TestAddressMap(), alloc))
                 .isEmpty();
-        assertThat(AddressRewriters.forResponse(ApiKeys.FETCH.id, (short) 15, new TestMap(), alloc))
+        assertThat(AddressRewriters.forResponse(ApiKeys.FETCH.id, (short) 15, new TestAddressMap(), alloc))
                 .isEmpty();
-        assertThat(AddressRewriters.forResponse(ApiKeys.PRODUCE.id, (short) 9, new TestMap(), alloc))
+        assertThat(AddressRewriters.forResponse(ApiKeys.PRODUCE.id, (short) 9, new TestAddressMap(), alloc))
                 .isEmpty();
     }
 
     @Test
     void a_response_in_an_unsupported_version_is_rejected() {
         assertThatThrownBy(() -> AddressRewriters.forResponse(
-                        ApiKeys.METADATA.id, (short) 14, new TestMap(), ByteBufAllocator.DEFAULT))
+                        ApiKeys.METADATA.id, (short) 14, new TestAddressMap(), ByteBufAllocator.DEFAULT))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("METADATA v14")
                 .hasMessageContaining("0-13");
@@ -254,21 +254,21 @@ class AddressRewritersTest {
 
     private static void assertTranslated(SampleResponse sample, byte[] out) {
         SampleResponse read = SampleResponse.read(out, sample);
-        assertThat(read.frame()).isEqualTo(Expected.translated(sample).frame());
+        assertThat(read.frame()).isEqualTo(ExpectedResponses.translated(sample).frame());
         assertThat(new String(out, StandardCharsets.ISO_8859_1)).doesNotContain(SampleFields.HOST_MARK);
     }
 
     private static Stream<int[]> cuts(byte[] frame) {
-        return Stream.iterate(Feed.FIRST, at -> at < frame.length, at -> at + 1).map(at -> new int[] {at});
+        return Stream.iterate(ChunkFeeder.FIRST, at -> at < frame.length, at -> at + 1).map(at -> new int[] {at});
     }
 
     private static List<int[]> splits(byte[] frame, int seed) {
         Random random = new Random(seed);
         Stream<int[]> ways = Stream.concat(
-                Stream.of(Feed.everyByte(frame)),
+                Stream.of(ChunkFeeder.everyByte(frame)),
                 frame.length <= SMALL_FRAME
                         ? cuts(frame)
-                        : Stream.generate(() -> Feed.randomCuts(frame, random)).limit(40));
+                        : Stream.generate(() -> ChunkFeeder.randomCuts(frame, random)).limit(40));
         return ways.toList();
     }
 
@@ -282,13 +282,13 @@ class AddressRewritersTest {
     }
 
     private FrameRewriter rewriterOf(Case c, AddressMap map) {
-        return AddressRewriters.forResponse(c.api.id, c.version, map, feed.allocator())
+        return AddressRewriters.forResponse(c.api.id, c.version, map, feeder.allocator())
                 .orElseThrow();
     }
 
     @SuppressWarnings("NullAway")
-    private static FrameRewriter rewriter(Case c, AddressMap map, Feed feed) {
-        return AddressRewriters.forResponse(c.api.id, c.version, map, feed.allocator())
+    private static FrameRewriter rewriter(Case c, AddressMap map, ChunkFeeder feeder) {
+        return AddressRewriters.forResponse(c.api.id, c.version, map, feeder.allocator())
                 .orElse(null);
     }
 }

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.Test;
 
 class AggregatingRewriterTest {
 
-    private final Feed feed = new Feed();
-    private final TestMap map = new TestMap();
+    private final ChunkFeeder feeder = new ChunkFeeder();
+    private final TestAddressMap map = new TestAddressMap();
 
     @AfterEach
     void allBuffersAreReleased() {
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
     }
 
     @Test
     void a_coordinator_without_a_client_address_is_reported_as_not_available() {
-        FindCoordinatorResponseData one = through(
+        FindCoordinatorResponseData one = rewrite(
                 3, new FindCoordinatorResponseData().setNodeId(4).setHost("b").setPort(9092));
         assertThat(Errors.forCode(one.errorCode())).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(one.errorMessage()).contains("node 4");
@@ -47,9 +47,9 @@ class AggregatingRewriterTest {
         byte[] frame = new SampleResponse((short) 4, data, List.of()).frame();
         frame[frame.length - 2] = 7;
         FrameRewriter rewriter = AddressRewriters.forResponse(
-                        ApiKeys.FIND_COORDINATOR.id, (short) 4, map, feed.allocator())
+                        ApiKeys.FIND_COORDINATOR.id, (short) 4, map, feeder.allocator())
                 .orElseThrow();
-        assertThatThrownBy(() -> feed.through(rewriter, frame)).isInstanceOf(MalformedFrameException.class);
+        assertThatThrownBy(() -> feeder.rewrite(rewriter, frame)).isInstanceOf(MalformedFrameException.class);
     }
 
     @Test
@@ -60,7 +60,7 @@ class AggregatingRewriterTest {
                 .setNodeId(-1)
                 .setHost("")
                 .setPort(-1);
-        assertThat(through(3, error.duplicate())).isEqualTo(error);
+        assertThat(rewrite(3, error.duplicate())).isEqualTo(error);
         assertThat(map.met).isEmpty();
     }
 
@@ -74,7 +74,7 @@ class AggregatingRewriterTest {
                         .setHost("b")
                         .setPort(9092));
         FindCoordinatorResponseData.Coordinator coordinator =
-                through(6, data).coordinators().get(0);
+                rewrite(6, data).coordinators().get(0);
         assertThat(coordinator.host()).isEmpty();
         assertThat(coordinator.key()).isEqualTo("g");
         assertThat(Errors.forCode(coordinator.errorCode())).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
@@ -89,7 +89,7 @@ class AggregatingRewriterTest {
                         .setBrokerId(100)
                         .setHost("controller")
                         .setPort(9093));
-        assertThat(through(2, data).brokers()).isEmpty();
+        assertThat(rewrite(2, data).brokers()).isEmpty();
         assertThat(map.met).isEmpty();
         assertThat(map.clusterIds).containsExactly("c");
     }
@@ -105,7 +105,7 @@ class AggregatingRewriterTest {
                         .setHost("controller")
                         .setPort(9093));
         data.nodes().add(controller);
-        DescribeQuorumResponseData.Node named = through(2, data).nodes().find(100);
+        DescribeQuorumResponseData.Node named = rewrite(2, data).nodes().find(100);
         assertThat(named).isNotNull();
         assertThat(named.listeners()).isEmpty();
         assertThat(map.met).isEmpty();
@@ -118,7 +118,7 @@ class AggregatingRewriterTest {
         byte[] frame = sample.frame();
         byte[] longer = Arrays.copyOf(frame, frame.length + 3);
         ByteBuffer.wrap(longer).putInt(0, longer.length - 4);
-        assertThat(feed.through(rewriter(ApiKeys.FIND_COORDINATOR, 6), longer, Feed.everyByte(longer)))
+        assertThat(feeder.rewrite(rewriter(ApiKeys.FIND_COORDINATOR, 6), longer, ChunkFeeder.everyByte(longer)))
                 .isEqualTo(longer);
     }
 
@@ -126,7 +126,7 @@ class AggregatingRewriterTest {
     void a_frame_above_the_size_limit_is_rejected_before_it_is_aggregated() {
         byte[] frame = new SampleResponse((short) 6, new FindCoordinatorResponseData(), List.of()).frame();
         ByteBuffer.wrap(frame).putInt(0, FindCoordinatorRewriter.MAX_LIST_FRAME_BYTES);
-        assertThatThrownBy(() -> feed.through(rewriter(ApiKeys.FIND_COORDINATOR, 6), frame))
+        assertThatThrownBy(() -> feeder.rewrite(rewriter(ApiKeys.FIND_COORDINATOR, 6), frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("FindCoordinatorResponseData")
                 .hasMessageContaining("at most");
@@ -134,12 +134,12 @@ class AggregatingRewriterTest {
 
     @Test
     void the_aggregated_part_is_released_when_a_frame_is_abandoned() {
-        byte[] frame = Samples.of(ApiKeys.DESCRIBE_CLUSTER, (short) 2, 1).frame();
+        byte[] frame = SampleResponses.of(ApiKeys.DESCRIBE_CLUSTER, (short) 2, 1).frame();
         FrameRewriter rewriter = rewriter(ApiKeys.DESCRIBE_CLUSTER, 2);
-        rewriter.rewrite(feed.chunk(frame, 0, 10), bytes -> {
+        rewriter.rewrite(feeder.chunk(frame, 0, 10), bytes -> {
             throw new AssertionError("The frame is not complete");
         });
-        assertThat(feed.bytesHeld()).isPositive();
+        assertThat(feeder.allocatedBytes()).isPositive();
         rewriter.abandon();
     }
 
@@ -148,12 +148,12 @@ class AggregatingRewriterTest {
         Random random = new Random(3);
         for (int i = 0; i < 2_000; i++) {
             ApiKeys api = i % 2 == 0 ? ApiKeys.FIND_COORDINATOR : ApiKeys.DESCRIBE_CLUSTER;
-            byte[] frame = Samples.of(api, api.latestVersion(), i % 40).frame();
+            byte[] frame = SampleResponses.of(api, api.latestVersion(), i % 40).frame();
             for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
-                frame[Feed.FIRST + random.nextInt(frame.length - Feed.FIRST)] = (byte) random.nextInt();
+                frame[ChunkFeeder.FIRST + random.nextInt(frame.length - ChunkFeeder.FIRST)] = (byte) random.nextInt();
             }
             try {
-                feed.through(rewriter(api, api.latestVersion()), frame, Feed.randomCuts(frame, random));
+                feeder.rewrite(rewriter(api, api.latestVersion()), frame, ChunkFeeder.randomCuts(frame, random));
             } catch (MalformedFrameException e) {
                 assertThat(e.getMessage()).isNotBlank();
             }
@@ -161,15 +161,15 @@ class AggregatingRewriterTest {
     }
 
     @SuppressWarnings("unchecked")
-    private <M extends ApiMessage> M through(int version, M body) {
+    private <M extends ApiMessage> M rewrite(int version, M body) {
         SampleResponse sample = new SampleResponse((short) version, body, List.of());
         ApiKeys api = ApiKeys.forId(body.apiKey());
-        return (M) SampleResponse.read(feed.through(rewriter(api, version), sample.frame()), sample)
+        return (M) SampleResponse.read(feeder.rewrite(rewriter(api, version), sample.frame()), sample)
                 .body();
     }
 
     private FrameRewriter rewriter(ApiKeys api, int version) {
-        return AddressRewriters.forResponse(api.id, (short) version, map, feed.allocator())
+        return AddressRewriters.forResponse(api.id, (short) version, map, feeder.allocator())
                 .orElseThrow();
     }
 }

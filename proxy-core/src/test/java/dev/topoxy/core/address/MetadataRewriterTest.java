@@ -19,12 +19,12 @@ class MetadataRewriterTest {
 
     private static final short LATEST = 13;
 
-    private final Feed feed = new Feed();
-    private final TestMap map = new TestMap();
+    private final ChunkFeeder feeder = new ChunkFeeder();
+    private final TestAddressMap map = new TestAddressMap();
 
     @AfterEach
     void allBuffersAreReleased() {
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
     }
 
     @Test
@@ -33,13 +33,13 @@ class MetadataRewriterTest {
             SampleResponse sample = metadata(version, 3, 100_000);
             byte[] frame = sample.frame();
             int[] cuts = new Random(version)
-                    .ints(200, Feed.FIRST, frame.length)
+                    .ints(200, ChunkFeeder.FIRST, frame.length)
                     .sorted()
                     .distinct()
                     .toArray();
-            byte[] out = feed.through(rewriter(version), frame, cuts);
+            byte[] out = feeder.rewrite(rewriter(version), frame, cuts);
             assertThat(SampleResponse.read(out, sample).frame())
-                    .isEqualTo(Expected.translated(sample).frame());
+                    .isEqualTo(ExpectedResponses.translated(sample).frame());
         }
     }
 
@@ -47,8 +47,8 @@ class MetadataRewriterTest {
     void topics_are_forwarded_without_a_copy() {
         byte[] frame = metadata(LATEST, 3, 1000).frame();
         FrameRewriter rewriter = rewriter(LATEST);
-        ByteBuf first = feed.chunk(frame, 0, 1000);
-        ByteBuf second = feed.chunk(frame, 1000, frame.length);
+        ByteBuf first = feeder.chunk(frame, 0, 1000);
+        ByteBuf second = feeder.chunk(frame, 1000, frame.length);
         List<ByteBuf> out = new ArrayList<>();
         rewriter.rewrite(first, out::add);
         rewriter.rewrite(second, out::add);
@@ -63,13 +63,13 @@ class MetadataRewriterTest {
         byte[] frame = metadata(LATEST, 50, 10).frame();
         ByteBuffer.wrap(frame).putInt(0, 100_000_000);
         FrameRewriter rewriter = rewriter(LATEST);
-        rewriter.rewrite(feed.chunk(frame, 0, 200), bytes -> {
+        rewriter.rewrite(feeder.chunk(frame, 0, 200), bytes -> {
             throw new AssertionError("The list of brokers is not complete");
         });
-        assertThat(feed.bytesHeld()).isBetween(200L, 400L);
+        assertThat(feeder.allocatedBytes()).isBetween(200L, 400L);
         rewriter.abandon();
         rewriter.abandon();
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
     }
 
     @Test
@@ -83,13 +83,13 @@ class MetadataRewriterTest {
                             .setPort(1));
         }
         byte[] frame = new SampleResponse(LATEST, data, List.of()).frame();
-        assertThatThrownBy(() -> feed.through(rewriter(LATEST), frame))
+        assertThatThrownBy(() -> feeder.rewrite(rewriter(LATEST), frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("bytes of brokers");
         FrameRewriter rewriter = rewriter(LATEST);
         assertThatThrownBy(() -> {
                     for (int at = 0; at < frame.length; at += 65536) {
-                        rewriter.rewrite(feed.chunk(frame, at, Math.min(frame.length, at + 65536)), ByteBuf::release);
+                        rewriter.rewrite(feeder.chunk(frame, at, Math.min(frame.length, at + 65536)), ByteBuf::release);
                     }
                 })
                 .isInstanceOf(MalformedFrameException.class)
@@ -102,10 +102,10 @@ class MetadataRewriterTest {
         for (short version = 0; version <= LATEST; version++) {
             short v = version;
             byte[] frame = metadata(version, 1, 0).frame();
-            for (int length = Feed.FIRST; length < Feed.FIRST + 14; length++) {
+            for (int length = ChunkFeeder.FIRST; length < ChunkFeeder.FIRST + 14; length++) {
                 byte[] cut = Arrays.copyOf(frame, length);
                 ByteBuffer.wrap(cut).putInt(0, length - 4);
-                assertThatThrownBy(() -> feed.through(rewriter(v), cut)).isInstanceOf(MalformedFrameException.class);
+                assertThatThrownBy(() -> feeder.rewrite(rewriter(v), cut)).isInstanceOf(MalformedFrameException.class);
             }
         }
     }
@@ -113,27 +113,27 @@ class MetadataRewriterTest {
     @Test
     void a_null_list_of_brokers_and_a_null_host_are_rejected() {
         byte[] classic = metadata(5, 1, 0).frame();
-        ByteBuffer.wrap(classic).putInt(Feed.FIRST + 4, -1);
+        ByteBuffer.wrap(classic).putInt(ChunkFeeder.FIRST + 4, -1);
         assertRejected((short) 5, classic, "-1 brokers");
         byte[] nullHost = metadata(5, 1, 0).frame();
-        ByteBuffer.wrap(nullHost).putShort(Feed.FIRST + 12, (short) -1);
+        ByteBuffer.wrap(nullHost).putShort(ChunkFeeder.FIRST + 12, (short) -1);
         assertRejected((short) 5, nullHost, "");
         byte[] compact = metadata(LATEST, 1, 0).frame();
-        compact[Feed.FIRST + 1 + 4] = 0;
+        compact[ChunkFeeder.FIRST + 1 + 4] = 0;
         assertRejected(LATEST, compact, "-1 brokers");
     }
 
     @Test
     void wrong_counts_and_lengths_are_rejected() {
         byte[] count = metadata(5, 1, 0).frame();
-        ByteBuffer.wrap(count).putInt(Feed.FIRST + 4, Integer.MAX_VALUE);
+        ByteBuffer.wrap(count).putInt(ChunkFeeder.FIRST + 4, Integer.MAX_VALUE);
         assertRejected((short) 5, count, "bytes left");
-        ByteBuffer.wrap(count).putInt(Feed.FIRST + 4, -2);
+        ByteBuffer.wrap(count).putInt(ChunkFeeder.FIRST + 4, -2);
         assertRejected((short) 5, count, "bytes left");
         byte[] host = metadata(5, 1, 0).frame();
-        ByteBuffer.wrap(host).putShort(Feed.FIRST + 12, Short.MAX_VALUE);
+        ByteBuffer.wrap(host).putShort(ChunkFeeder.FIRST + 12, Short.MAX_VALUE);
         assertRejected((short) 5, host, "bytes left");
-        ByteBuffer.wrap(host).putShort(Feed.FIRST + 12, (short) -2);
+        ByteBuffer.wrap(host).putShort(ChunkFeeder.FIRST + 12, (short) -2);
         assertRejected((short) 5, host, "bytes left");
     }
 
@@ -142,14 +142,14 @@ class MetadataRewriterTest {
         Random random = new Random(2);
         for (int i = 0; i < 6_000; i++) {
             short version = (short) (i % (LATEST + 1));
-            byte[] frame = Samples.of(ApiKeys.METADATA, version, i % 40).frame();
-            int reach = Math.min(frame.length - Feed.FIRST, 150);
+            byte[] frame = SampleResponses.of(ApiKeys.METADATA, version, i % 40).frame();
+            int reach = Math.min(frame.length - ChunkFeeder.FIRST, 150);
             for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
-                frame[Feed.FIRST + random.nextInt(reach)] = (byte) random.nextInt();
+                frame[ChunkFeeder.FIRST + random.nextInt(reach)] = (byte) random.nextInt();
             }
             FrameRewriter rewriter = rewriter(version);
             try {
-                feed.through(rewriter, frame, random.nextBoolean() ? new int[0] : Feed.randomCuts(frame, random));
+                feeder.rewrite(rewriter, frame, random.nextBoolean() ? new int[0] : ChunkFeeder.randomCuts(frame, random));
             } catch (MalformedFrameException e) {
                 assertThat(e).hasMessageNotContaining("IndexOutOfBounds");
             }
@@ -157,7 +157,7 @@ class MetadataRewriterTest {
     }
 
     private void assertRejected(short version, byte[] frame, String message) {
-        assertThatThrownBy(() -> feed.through(rewriter(version), frame))
+        assertThatThrownBy(() -> feeder.rewrite(rewriter(version), frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(message);
     }
@@ -187,7 +187,7 @@ class MetadataRewriterTest {
     }
 
     private FrameRewriter rewriter(short version) {
-        return AddressRewriters.forResponse(ApiKeys.METADATA.id, version, map, feed.allocator())
+        return AddressRewriters.forResponse(ApiKeys.METADATA.id, version, map, feeder.allocator())
                 .orElseThrow();
     }
 }

@@ -28,12 +28,12 @@ class NodeEndpointsRewriterTest {
     private static final short FETCH = 18;
     private static final int CHUNK = 64 << 10;
 
-    private final Feed feed = new Feed();
-    private final TestMap map = new TestMap();
+    private final ChunkFeeder feeder = new ChunkFeeder();
+    private final TestAddressMap map = new TestAddressMap();
 
     @AfterEach
     void allBuffersAreReleased() {
-        assertThat(feed.bytesHeld()).isZero();
+        assertThat(feeder.allocatedBytes()).isZero();
     }
 
     @Test
@@ -44,11 +44,11 @@ class NodeEndpointsRewriterTest {
         List<ByteBuf> out = new ArrayList<>();
         long before = 0;
         for (int at = 0; at < frame.length; at += CHUNK) {
-            ByteBuf chunk = feed.chunk(frame, at, Math.min(frame.length, at + CHUNK));
+            ByteBuf chunk = feeder.chunk(frame, at, Math.min(frame.length, at + CHUNK));
             in.add(chunk);
             before += chunk.capacity();
             rewriter.rewrite(chunk, out::add);
-            assertThat(feed.bytesHeld()).as("memory in use").isEqualTo(before);
+            assertThat(feeder.allocatedBytes()).as("memory in use").isEqualTo(before);
         }
         assertThat(out).hasSameSizeAs(in);
         for (int i = 0; i < in.size(); i++) {
@@ -60,7 +60,7 @@ class NodeEndpointsRewriterTest {
     @Test
     void a_complete_frame_without_endpoints_is_forwarded_without_a_copy() {
         byte[] frame = fetch(2, 100, 0).frame();
-        ByteBuf chunk = feed.chunk(frame, 0, frame.length);
+        ByteBuf chunk = feeder.chunk(frame, 0, frame.length);
         List<ByteBuf> out = new ArrayList<>();
         rewriter(ApiKeys.FETCH, FETCH).rewrite(chunk, out::add);
         assertThat(out).singleElement().isSameAs(chunk);
@@ -71,7 +71,7 @@ class NodeEndpointsRewriterTest {
     void kafka_clients_ignores_the_endpoints_after_streamed_records() {
         SampleResponse sample = fetch(3, 100_000, 2);
         byte[] frame = sample.frame();
-        byte[] out = feed.through(rewriter(ApiKeys.FETCH, FETCH), frame, 50_000, 200_000);
+        byte[] out = feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), frame, 50_000, 200_000);
         FetchResponseData read =
                 (FetchResponseData) SampleResponse.read(out, sample).body();
         assertThat(read.nodeEndpoints()).isEmpty();
@@ -95,12 +95,12 @@ class NodeEndpointsRewriterTest {
         SampleResponse sample = new SampleResponse((short) 2, data, List.of());
         byte[] frame = sample.frame();
         ShareFetchResponseData whole = (ShareFetchResponseData) SampleResponse.read(
-                        feed.through(rewriter(ApiKeys.SHARE_FETCH, 2), frame), sample)
+                        feeder.rewrite(rewriter(ApiKeys.SHARE_FETCH, 2), frame), sample)
                 .body();
         assertThat(whole.nodeEndpoints())
                 .hasSize(800)
                 .allSatisfy(node -> assertThat(node.host()).isEqualTo("proxy-" + node.nodeId()));
-        byte[] out = feed.through(rewriter(ApiKeys.SHARE_FETCH, 2), frame, Feed.everyByte(frame));
+        byte[] out = feeder.rewrite(rewriter(ApiKeys.SHARE_FETCH, 2), frame, ChunkFeeder.everyByte(frame));
         assertThat(((ShareFetchResponseData) SampleResponse.read(out, sample).body()).nodeEndpoints())
                 .isEmpty();
     }
@@ -117,7 +117,7 @@ class NodeEndpointsRewriterTest {
                             .setPort(1));
             SampleResponse sample = new SampleResponse((short) 2, data, List.of());
             byte[] frame = sample.frame();
-            byte[] out = feed.through(rewriter(ApiKeys.SHARE_FETCH, 2), frame, Feed.FIRST);
+            byte[] out = feeder.rewrite(rewriter(ApiKeys.SHARE_FETCH, 2), frame, ChunkFeeder.FIRST);
             ShareFetchResponseData read =
                     (ShareFetchResponseData) SampleResponse.read(out, sample).body();
             assertThat(out).hasSameSizeAs(frame);
@@ -135,7 +135,7 @@ class NodeEndpointsRewriterTest {
         data.nodeEndpoints().add(endpoint(5, "b", 65536));
         SampleResponse sample = new SampleResponse((short) 13, data, List.of());
         ProduceResponseData read = (ProduceResponseData) SampleResponse.read(
-                        feed.through(rewriter(ApiKeys.PRODUCE, 13), sample.frame()), sample)
+                        feeder.rewrite(rewriter(ApiKeys.PRODUCE, 13), sample.frame()), sample)
                 .body();
         assertThat(read.nodeEndpoints())
                 .singleElement()
@@ -147,8 +147,8 @@ class NodeEndpointsRewriterTest {
         byte[] frame = fetch(1, 10, 0).frame();
         byte[] longer = Arrays.copyOf(frame, frame.length + 5);
         ByteBuffer.wrap(longer).putInt(0, longer.length - 4);
-        assertThat(feed.through(rewriter(ApiKeys.FETCH, FETCH), longer)).isEqualTo(longer);
-        assertThat(feed.through(rewriter(ApiKeys.FETCH, FETCH), longer, Feed.everyByte(longer)))
+        assertThat(feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), longer)).isEqualTo(longer);
+        assertThat(feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), longer, ChunkFeeder.everyByte(longer)))
                 .isEqualTo(longer);
     }
 
@@ -163,7 +163,7 @@ class NodeEndpointsRewriterTest {
     @Test
     void a_frame_that_ends_within_a_field_is_rejected() {
         byte[] frame = fetch(1, 10, 1).frame();
-        for (int length = Feed.FIRST; length < frame.length; length++) {
+        for (int length = ChunkFeeder.FIRST; length < frame.length; length++) {
             byte[] cut = Arrays.copyOf(frame, length);
             ByteBuffer.wrap(cut).putInt(0, length - 4);
             assertRejected(cut, "");
@@ -210,10 +210,10 @@ class NodeEndpointsRewriterTest {
         System.arraycopy(tag, 0, twice, frame.length, tag.length);
         twice[countAt] = 2;
         ByteBuffer.wrap(twice).putInt(0, twice.length - 4);
-        assertThatThrownBy(() -> feed.through(rewriter(ApiKeys.FETCH, FETCH), twice))
+        assertThatThrownBy(() -> feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), twice))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("twice");
-        byte[] out = feed.through(rewriter(ApiKeys.FETCH, FETCH), twice, Feed.FIRST);
+        byte[] out = feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), twice, ChunkFeeder.FIRST);
         assertThat(out[countAt + 1]).isEqualTo((byte) NodeEndpointsMask.UNKNOWN_TAG);
         assertThat(out[frame.length]).isEqualTo((byte) NodeEndpointsMask.UNKNOWN_TAG);
     }
@@ -224,15 +224,15 @@ class NodeEndpointsRewriterTest {
         for (int i = 0; i < 8_000; i++) {
             ApiKeys api = List.of(ApiKeys.FETCH, ApiKeys.PRODUCE, ApiKeys.SHARE_FETCH, ApiKeys.SHARE_ACKNOWLEDGE)
                     .get(i % 4);
-            byte[] frame = Samples.of(api, api.latestVersion(), i % 40).frame();
+            byte[] frame = SampleResponses.of(api, api.latestVersion(), i % 40).frame();
             for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
-                frame[Feed.FIRST + random.nextInt(frame.length - Feed.FIRST)] = (byte) random.nextInt();
+                frame[ChunkFeeder.FIRST + random.nextInt(frame.length - ChunkFeeder.FIRST)] = (byte) random.nextInt();
             }
             try {
-                feed.through(
+                feeder.rewrite(
                         rewriter(api, api.latestVersion()),
                         frame,
-                        random.nextBoolean() ? new int[0] : Feed.randomCuts(frame, random));
+                        random.nextBoolean() ? new int[0] : ChunkFeeder.randomCuts(frame, random));
             } catch (MalformedFrameException e) {
                 assertThat(e).hasMessageNotContaining("IndexOutOfBounds");
             }
@@ -240,14 +240,14 @@ class NodeEndpointsRewriterTest {
     }
 
     private void assertRejected(byte[] frame, String message) {
-        assertThatThrownBy(() -> feed.through(rewriter(ApiKeys.FETCH, FETCH), frame))
+        assertThatThrownBy(() -> feeder.rewrite(rewriter(ApiKeys.FETCH, FETCH), frame))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(message);
         FrameRewriter rewriter = rewriter(ApiKeys.FETCH, FETCH);
         assertThatThrownBy(() -> {
-                    for (int at = 0; at < frame.length; at = at == 0 ? Feed.FIRST : at + 1) {
-                        int to = at == 0 ? Feed.FIRST : at + 1;
-                        rewriter.rewrite(feed.chunk(frame, at, to), ByteBuf::release);
+                    for (int at = 0; at < frame.length; at = at == 0 ? ChunkFeeder.FIRST : at + 1) {
+                        int to = at == 0 ? ChunkFeeder.FIRST : at + 1;
+                        rewriter.rewrite(feeder.chunk(frame, at, to), ByteBuf::release);
                     }
                 })
                 .isInstanceOf(MalformedFrameException.class)
@@ -286,7 +286,7 @@ class NodeEndpointsRewriterTest {
     }
 
     private FrameRewriter rewriter(ApiKeys api, int version) {
-        return AddressRewriters.forResponse(api.id, (short) version, map, feed.allocator())
+        return AddressRewriters.forResponse(api.id, (short) version, map, feeder.allocator())
                 .orElseThrow();
     }
 }

@@ -51,8 +51,8 @@ record SampleResponse(short version, ApiMessage body, List<RawTaggedField> heade
         return new SampleResponse(version, into, new ArrayList<>(header.unknownTaggedFields()));
     }
 
-    static SampleResponse read(byte[] frame, SampleResponse like) {
-        return read(frame, like.version, like.emptyBody());
+    static SampleResponse read(byte[] frame, SampleResponse template) {
+        return read(frame, template.version, template.emptyBody());
     }
 
     /** Returns a deep copy, made by encoding and decoding the response. */

@@ -23,7 +23,7 @@ class BrokerConnectionTest {
         BrokerConnection broker = new BrokerConnection(channel, new HostPort("broker", 9092), Integer.MAX_VALUE - 1);
         channel.pipeline().addLast(broker.decoder());
         for (int id : new int[] {Integer.MAX_VALUE - 1, Integer.MAX_VALUE, Integer.MIN_VALUE, Integer.MIN_VALUE + 1}) {
-            CompletableFuture<ApiMessage> answer =
+            CompletableFuture<ApiMessage> filterResponse =
                     broker.send(new ListGroupsRequestData(), (short) 4, "client", frameBytes -> true);
             ByteBuf sent = channel.readOutbound();
             Request request = new Request(ByteBufUtil.getBytes(sent));
@@ -31,7 +31,7 @@ class BrokerConnectionTest {
             assertThat(request.correlationId()).isEqualTo(id);
             channel.writeInbound(
                     Unpooled.wrappedBuffer(Frames.response(4, request.correlationId(), new ListGroupsResponseData())));
-            assertThat(answer).isCompleted();
+            assertThat(filterResponse).isCompleted();
         }
     }
 

@@ -37,7 +37,7 @@ class BrokerTlsTest {
     @TempDir
     static Path directory;
 
-    private final BlockingQueue<String> clientsOfTheBroker = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> peerNames = new LinkedBlockingQueue<>();
     private TlsFixture fixture;
 
     @BeforeEach
@@ -54,7 +54,7 @@ class BrokerTlsTest {
             socket.setNeedClientAuth(asksForCertificates);
             socket.startHandshake();
             if (asksForCertificates) {
-                clientsOfTheBroker.add(socket.getSession().getPeerPrincipal().getName());
+                peerNames.add(socket.getSession().getPeerPrincipal().getName());
             }
             try (Wire secured = new Wire(socket)) {
                 for (Optional<byte[]> next = secured.next(); next.isPresent(); next = secured.next()) {
@@ -104,7 +104,7 @@ class BrokerTlsTest {
         try (ScriptedBroker broker = broker(fixture.ca.issue("CN=broker", "127.0.0.1"), true);
                 TestProxy proxy = proxy(broker, fixture.broker(true, fixture.ca.issue("CN=topoxy")), false)) {
             assertServes(proxy);
-            assertThat(clientsOfTheBroker.poll(20, TimeUnit.SECONDS)).isEqualTo("CN=topoxy");
+            assertThat(peerNames.poll(20, TimeUnit.SECONDS)).isEqualTo("CN=topoxy");
         }
     }
 

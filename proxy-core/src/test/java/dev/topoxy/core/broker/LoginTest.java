@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 class LoginTest {
 
     private static final int API = Frames.UNKNOWN_API;
-    private static final Duration SOON = Duration.ofMillis(500);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
     private static TestProxy proxy(ScriptedBroker broker) throws Exception {
         LoginSettings login = new LoginSettings.Password("PLAIN", "alice", Secret.of("geheim"));
         return TestProxy.with(
                 broker.address(),
-                SOON,
+                SHORT_TIMEOUT,
                 (cluster, ports) -> new ClusterSettings(
                         cluster.name(),
                         cluster.listen(),
@@ -192,7 +192,7 @@ class LoginTest {
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1), Frames.opaqueRequest(API, 0, 2, 1));
-            await().during(SOON.multipliedBy(3)).until(() -> proxy.server().sessionCount() == 1);
+            await().during(SHORT_TIMEOUT.multipliedBy(3)).until(() -> proxy.server().sessionCount() == 1);
             assertThat(client.read()).hasSize(8 + large);
             assertThat(client.read()).hasSize(8 + large);
             client.send(Frames.opaqueRequest(API, 0, 3, 1));

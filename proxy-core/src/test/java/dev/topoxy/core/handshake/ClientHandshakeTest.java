@@ -46,8 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientHandshakeTest {
 
     private static final int API = Frames.UNKNOWN_API;
-    private static final Duration SOON = Duration.ofMillis(300);
-    private static final Duration LATER = Duration.ofMinutes(1);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     static Path directory;
@@ -88,7 +88,7 @@ class ClientHandshakeTest {
 
     private TestProxy byName() throws Exception {
         ServerTlsSettings tls = fixture.server(key, ClientAuthentication.NONE, "DEFAULT");
-        return TestProxy.with(broker.address(), LATER, (cluster, ports) -> {
+        return TestProxy.with(broker.address(), LONG_TIMEOUT, (cluster, ports) -> {
             ListenSettings listen = cluster.listen();
             return listening(
                     cluster,
@@ -149,7 +149,7 @@ class ClientHandshakeTest {
     void a_client_without_tls_is_rejected_with_one_warning_before_a_broker_is_connected(
             String name, byte[] bytes, String expected) throws Exception {
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = secured(SOON);
+                TestProxy proxy = secured(SHORT_TIMEOUT);
                 Wire client = proxy.connect()) {
             client.send(bytes);
             while (client.socket().getInputStream().read() >= 0) {
@@ -167,7 +167,7 @@ class ClientHandshakeTest {
     @Test
     void an_incomplete_tls_handshake_times_out() throws Exception {
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = secured(SOON);
+                TestProxy proxy = secured(SHORT_TIMEOUT);
                 Wire silent = proxy.connect();
                 Wire slow = proxy.connect()) {
             slow.send(new byte[] {22});
@@ -182,7 +182,7 @@ class ClientHandshakeTest {
         ServerTlsSettings tls = fixture.server(key, ClientAuthentication.NONE, "DEFAULT");
         return TestProxy.limited(
                 broker,
-                new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 1, 64 << 20, 1000, LATER, Duration.ZERO),
+                new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 1, 64 << 20, 1000, LONG_TIMEOUT, Duration.ZERO),
                 (cluster, ports) -> listening(
                         cluster,
                         new ListenSettings(
@@ -203,7 +203,7 @@ class ClientHandshakeTest {
     @Test
     void a_client_that_connects_and_disconnects_causes_no_warning() throws Exception {
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = secured(LATER);
+                TestProxy proxy = secured(LONG_TIMEOUT);
                 Wire probe = proxy.connect()) {
             probe.shutdownOutput();
             assertThat(probe.ended()).isTrue();
@@ -214,7 +214,7 @@ class ClientHandshakeTest {
     @Test
     void an_incomplete_first_request_times_out_without_tls() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                TestProxy proxy = plain(SOON, ProxyProtocolPolicy.OFF);
+                TestProxy proxy = plain(SHORT_TIMEOUT, ProxyProtocolPolicy.OFF);
                 Wire slow = proxy.connect();
                 Wire quick = proxy.connect()) {
             byte[] request = Frames.opaqueRequest(API, 0, 1, 1);
@@ -233,7 +233,7 @@ class ClientHandshakeTest {
     @Test
     void a_tls_handshake_on_a_plaintext_port_is_logged() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                TestProxy proxy = plain(LATER, ProxyProtocolPolicy.OFF)) {
+                TestProxy proxy = plain(LONG_TIMEOUT, ProxyProtocolPolicy.OFF)) {
             assertThatThrownBy(() -> TlsFixture.connect(fixture.context(), proxy.port(), ""))
                     .isInstanceOf(IOException.class);
             assertWarning(log, "sent a TLS handshake, but this port does not use TLS");
@@ -245,7 +245,7 @@ class ClientHandshakeTest {
     void an_http_request_on_a_plaintext_port_is_logged_even_if_only_its_start_has_arrived(String start)
             throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                TestProxy proxy = plain(LATER, ProxyProtocolPolicy.OFF);
+                TestProxy proxy = plain(LONG_TIMEOUT, ProxyProtocolPolicy.OFF);
                 Wire http = proxy.connect()) {
             http.send(ascii(start));
             assertThat(http.ended()).isTrue();
@@ -256,7 +256,7 @@ class ClientHandshakeTest {
     @Test
     void a_kerberos_token_outside_of_a_kafka_request_is_logged() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                TestProxy proxy = plain(LATER, ProxyProtocolPolicy.OFF);
+                TestProxy proxy = plain(LONG_TIMEOUT, ProxyProtocolPolicy.OFF);
                 Wire old = proxy.connect()) {
             old.send(new byte[] {0, 0, 2, 0, 0x60, (byte) 0x82, 1, (byte) 0xfc, 6, 9, 42, (byte) 0x86, 72});
             assertThat(old.ended()).isTrue();
@@ -266,7 +266,7 @@ class ClientHandshakeTest {
 
     @Test
     void a_new_certificate_is_used_for_new_tls_connections() throws Exception {
-        try (TestProxy proxy = secured(LATER);
+        try (TestProxy proxy = secured(LONG_TIMEOUT);
                 SSLSocket before = TlsFixture.connect(fixture.context(), proxy.port(), "localhost");
                 Wire old = new Wire(before)) {
             assertServes(old);
@@ -312,7 +312,7 @@ class ClientHandshakeTest {
         ServerTlsSettings tls = fixture.server(key, ClientAuthentication.REQUIRED, "DEFAULT");
         TestCa unknownCa = TestCa.create();
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = secured(LATER, tls, ProxyProtocolPolicy.OFF)) {
+                TestProxy proxy = secured(LONG_TIMEOUT, tls, ProxyProtocolPolicy.OFF)) {
             try (Wire known =
                     new Wire(TlsFixture.connect(fixture.context(fixture.ca.issue("CN=app")), proxy.port(), ""))) {
                 assertServes(known);
@@ -336,7 +336,7 @@ class ClientHandshakeTest {
         SSLContext expired =
                 fixture.context(fixture.ca.issue("CN=app", Instant.now().minus(Duration.ofDays(1))));
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = secured(LATER, tls, ProxyProtocolPolicy.OFF)) {
+                TestProxy proxy = secured(LONG_TIMEOUT, tls, ProxyProtocolPolicy.OFF)) {
             assertThatThrownBy(() -> {
                         try (Wire rejected = new Wire(TlsFixture.connect(expired, proxy.port(), ""))) {
                             assertServes(rejected);
@@ -355,7 +355,7 @@ class ClientHandshakeTest {
             (byte) 192, 0, 2, 7, (byte) 198, 51, 100, 1, 18, 103, 35, (byte) 132
         });
         try (LogCapture log = LogCapture.of(Session.class);
-                TestProxy proxy = plain(LATER, allowed)) {
+                TestProxy proxy = plain(LONG_TIMEOUT, allowed)) {
             for (byte[] header : List.of(first, second)) {
                 for (int cut = 1; cut <= header.length; cut++) {
                     try (Wire client = proxy.connect()) {
@@ -395,7 +395,7 @@ class ClientHandshakeTest {
         ProxyProtocolPolicy required = new ProxyProtocolPolicy(
                 ProxyProtocolPolicy.Mode.REQUIRED, List.of(ProxyProtocolPolicy.Subnet.parse(trusted)));
         try (LogCapture log = LogCapture.of(ClientHandshake.class);
-                TestProxy proxy = plain(LATER, required);
+                TestProxy proxy = plain(LONG_TIMEOUT, required);
                 Wire client = proxy.connect()) {
             client.send(bytes);
             assertThat(client.ended()).isTrue();
@@ -408,7 +408,7 @@ class ClientHandshakeTest {
     void a_proxy_protocol_header_can_precede_the_tls_handshake() throws Exception {
         ProxyProtocolPolicy required = new ProxyProtocolPolicy(ProxyProtocolPolicy.Mode.REQUIRED, List.of());
         ServerTlsSettings tls = fixture.server(key, ClientAuthentication.NONE, "DEFAULT");
-        try (TestProxy proxy = secured(LATER, tls, required);
+        try (TestProxy proxy = secured(LONG_TIMEOUT, tls, required);
                 Wire raw = proxy.connect()) {
             raw.send(ascii("PROXY TCP4 192.0.2.7 198.51.100.1 4711 9092\r\n"));
             SSLSocket wrapped = (SSLSocket)

@@ -8,7 +8,7 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.identity.ClientInfo;
-import dev.topoxy.core.support.Pieces;
+import dev.topoxy.core.support.SplitPositions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -35,7 +35,7 @@ class ProxyHeaderFuzzTest {
     @Timeout(10)
     void a_client_is_accepted_with_all_its_bytes_or_closed(FuzzedDataProvider data) {
         boolean required = data.consumeBoolean();
-        int[] cuts = Pieces.cuts(data, 0, 1);
+        int[] cuts = SplitPositions.cuts(data, 0, 1);
         byte[] bytes = data.consumeRemainingAsBytes();
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
         EmbeddedChannel channel = new EmbeddedChannel();

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 class DirectMemoryTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final List<Long> relief = new ArrayList<>();
+    private final List<Long> reclaimRequests = new ArrayList<>();
     private long used;
     private final DirectMemory memory = new DirectMemory(() -> used, 1000);
 
     DirectMemoryTest() {
-        memory.onLow(relief::add);
+        memory.onLow(reclaimRequests::add);
         channel.freezeTime();
     }
 
@@ -32,21 +32,21 @@ class DirectMemoryTest {
     void no_memory_is_reclaimed_while_enough_is_free() {
         used = 750;
         fill(3);
-        assertThat(relief).isEmpty();
+        assertThat(reclaimRequests).isEmpty();
     }
 
     @Test
     void many_full_connections_cause_a_single_request_to_reclaim_memory() {
         used = 800;
         fill(100);
-        assertThat(relief).containsExactly(175L);
+        assertThat(reclaimRequests).containsExactly(175L);
         fill(1);
-        assertThat(relief).hasSize(2);
+        assertThat(reclaimRequests).hasSize(2);
     }
 
     @Test
     void a_failed_allocation_always_reclaims_memory() {
         memory.freeMemory();
-        assertThat(relief).containsExactly(125L);
+        assertThat(reclaimRequests).containsExactly(125L);
     }
 }

@@ -8,7 +8,7 @@ class HeapShareTest {
     private static final long DEFAULT_HEAP = 64L << 20;
 
     /** Size of the old generation with the default heap, minus the memory that an idle proxy uses. */
-    private static final long ROOM = 36L << 20;
+    private static final long AVAILABLE_HEAP = 36L << 20;
 
     @Test
     void all_shares_together_fit_the_default_heap() {
@@ -16,7 +16,7 @@ class HeapShareTest {
                 .mapToLong(HeapShare::capacity)
                 .sum();
 
-        assertThat(sum).isLessThan(ROOM);
+        assertThat(sum).isLessThan(AVAILABLE_HEAP);
     }
 
     @Test

@@ -162,11 +162,11 @@ class LimitsTest {
 
     @Test
     void idle_connections_are_closed_unless_they_wait_for_a_response() throws Exception {
-        CountDownLatch idleIsGone = new CountDownLatch(1);
+        CountDownLatch idleClosed = new CountDownLatch(1);
         try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
                     Request request = new Request(c.read());
                     if (request.correlationId() == 2) {
-                        idleIsGone.await();
+                        idleClosed.await();
                     }
                     c.send(echo(request));
                     c.ended();
@@ -183,7 +183,7 @@ class LimitsTest {
                 assertThat(neverUsed.ended()).isTrue();
                 assertThat(used.ended()).isTrue();
             }
-            idleIsGone.countDown();
+            idleClosed.countDown();
             assertThat(Frames.correlationId(waiting.read())).isEqualTo(2);
         }
     }
@@ -200,7 +200,7 @@ class LimitsTest {
         return Frames.request(VERSION, correlationId, heartbeat);
     }
 
-    private static TestFilter<HeartbeatRequestData, HeartbeatResponseData> answering() {
+    private static TestFilter<HeartbeatRequestData, HeartbeatResponseData> respondingFilter() {
         return new TestFilter<>(
                 ApiKeys.HEARTBEAT, (request, call) -> CompletableFuture.completedFuture(new HeartbeatResponseData()));
     }
@@ -218,7 +218,7 @@ class LimitsTest {
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO),
-                        answering())) {
+                        respondingFilter())) {
             List<Wire> wires = new ArrayList<>();
             List<CompletableFuture<Void>> sending = new ArrayList<>();
             byte[] request = largeHeartbeat(1, size);
@@ -260,7 +260,7 @@ class LimitsTest {
                         broker,
                         new ClientLimits(
                                 TestProxy.MAX_REQUEST_BYTES, 0, 0, 1, 1000, Duration.ofMillis(300), Duration.ZERO),
-                        answering());
+                        respondingFilter());
                 Wire slow = proxy.connect();
                 Wire normal = proxy.connect()) {
             byte[] request = largeHeartbeat(1, 300_000);

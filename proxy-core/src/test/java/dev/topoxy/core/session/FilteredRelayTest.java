@@ -84,11 +84,11 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
     void the_request_of_a_filter_is_sent_after_the_current_frame_is_complete() throws Exception {
         byte[] large = Frames.opaqueRequest(API, 0, 2, 1_000_000);
         int half = 500_000;
-        CountDownLatch halfThere = new CountDownLatch(1);
+        CountDownLatch halfReceived = new CountDownLatch(1);
         BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
         try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
                     byte[] beginning = c.readBytes(half);
-                    halfThere.countDown();
+                    halfReceived.countDown();
                     received.add(Frames.concat(beginning, c.readBytes(large.length - half)));
                     c.send(Frames.opaqueResponse(2, 5));
                     for (int i = 0; i < 2; i++) {
@@ -100,7 +100,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
                 TestProxy proxy = TestProxy.of(broker, slow());
                 Wire client = proxy.connect()) {
             client.send(heartbeat(1), Arrays.copyOf(large, half));
-            halfThere.await();
+            halfReceived.await();
             Call call = slowCall.join();
             call.connection()
                     .eventLoop()

@@ -98,17 +98,17 @@ class LastResponsesTest {
     void a_slow_client_receives_all_responses_sent_before_the_broker_reset_the_connection() throws Exception {
         CountDownLatch reset = new CountDownLatch(1);
         try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
-                    Thread answering = new Thread(() -> {
+                    Thread responder = new Thread(() -> {
                         try {
                             respond(c);
                         } catch (Exception e) {
                             // The connection is reset below.
                         }
                     });
-                    answering.start();
+                    responder.start();
                     reset.await();
                     c.reset();
-                    answering.join();
+                    responder.join();
                 });
                 TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE, received);
                 Wire client = proxy.connect()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.support.Pieces;
+import dev.topoxy.core.support.SplitPositions;
 import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ class ProduceAcksReaderFuzzTest {
     void acks_are_read_like_in_a_broker(FuzzedDataProvider data) {
         short version = (short) data.consumeInt(ApiKeys.PRODUCE.oldestVersion(), ApiKeys.PRODUCE.latestVersion());
         int correlationId = data.consumeInt();
-        int[] cuts = Pieces.cuts(data, 12, 1);
+        int[] cuts = SplitPositions.cuts(data, 12, 1);
         byte[] rest = data.consumeRemainingAsBytes();
         byte[] frame = ByteBuffer.allocate(12 + rest.length)
                 .putInt(8 + rest.length)

@@ -183,9 +183,9 @@ class RelayListenerTest {
     @Test
     void each_failed_connect_is_reported() throws Exception {
         List<Integer> unused = TestProxy.freePorts(2);
-        List<HostPort> nowhere =
+        List<HostPort> unreachable =
                 List.of(new HostPort("127.0.0.1", unused.get(0)), new HostPort("127.0.0.1", unused.get(1)));
-        try (TestProxy proxy = TestProxy.of(nowhere, connection -> List.of(), recorder);
+        try (TestProxy proxy = TestProxy.of(unreachable, connection -> List.of(), recorder);
                 Wire client = proxy.connect()) {
             client.send(new byte[] {0});
             assertThat(client.ended()).isTrue();

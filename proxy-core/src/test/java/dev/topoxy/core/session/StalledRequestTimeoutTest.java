@@ -29,10 +29,10 @@ class StalledRequestTimeoutTest {
     private final AggregationBudget budget = new AggregationBudget(10);
     private final FrameDecoder framer = FrameDecoder.forRequests(10_000, new Discarding());
     private final EmbeddedChannel channel = new EmbeddedChannel(framer);
-    private final FlowControl gate = new FlowControl(channel, Side.CLIENT, RelayListener.NONE);
+    private final FlowControl flowControl = new FlowControl(channel, Side.CLIENT, RelayListener.NONE);
     private final AggregationBudget.Share share = budget.share(() -> {});
     private final StalledRequestTimeout watch =
-            new StalledRequestTimeout(channel.eventLoop(), Duration.ofSeconds(30), framer, gate, share, stalled::add);
+            new StalledRequestTimeout(channel.eventLoop(), Duration.ofSeconds(30), framer, flowControl, share, stalled::add);
 
     StalledRequestTimeoutTest() {
         channel.freezeTime();
@@ -50,7 +50,7 @@ class StalledRequestTimeoutTest {
     }
 
     private void aggregate(int bytes) {
-        gate.set(PauseReason.AGGREGATION_FULL, !share.resize(bytes));
+        flowControl.set(PauseReason.AGGREGATION_FULL, !share.resize(bytes));
     }
 
     private void seconds(int count) {
@@ -98,9 +98,9 @@ class StalledRequestTimeoutTest {
     @Test
     void time_during_which_the_proxy_does_not_read_is_not_counted() {
         receive(0, 50);
-        gate.set(PauseReason.OTHER_SIDE_FULL, true);
+        flowControl.set(PauseReason.OTHER_SIDE_FULL, true);
         seconds(3000);
-        gate.set(PauseReason.OTHER_SIDE_FULL, false);
+        flowControl.set(PauseReason.OTHER_SIDE_FULL, false);
         seconds(29);
         assertThat(stalled).isEmpty();
         seconds(60);
@@ -125,7 +125,7 @@ class StalledRequestTimeoutTest {
         receive(0, 20);
         aggregate(1000);
         budget.share(() -> {}).resize(1000);
-        gate.set(PauseReason.OWN_SIDE_FULL, true);
+        flowControl.set(PauseReason.OWN_SIDE_FULL, true);
         seconds(1);
         assertThat(stalled).hasSize(1);
     }

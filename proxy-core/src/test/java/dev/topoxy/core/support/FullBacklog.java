@@ -15,7 +15,7 @@ import java.util.List;
 /** A port at which connects neither succeed nor fail, because nothing accepts connections and the backlog is full. */
 public final class FullBacklog implements AutoCloseable {
 
-    private static final int MAX_PLACES = 8;
+    private static final int MAX_CONNECTIONS = 8;
 
     private final ServerSocket server;
     private final List<Socket> waiting = new ArrayList<>();
@@ -26,16 +26,16 @@ public final class FullBacklog implements AutoCloseable {
 
     public static FullBacklog open() throws IOException {
         FullBacklog backlog = new FullBacklog();
-        while (backlog.takesOneMore()) {
-            if (backlog.waiting.size() > MAX_PLACES) {
+        while (backlog.tryConnect()) {
+            if (backlog.waiting.size() > MAX_CONNECTIONS) {
                 backlog.close();
-                throw new IOException("A backlog of 1 accepts more than " + MAX_PLACES + " connections");
+                throw new IOException("A backlog of 1 accepts more than " + MAX_CONNECTIONS + " connections");
             }
         }
         return backlog;
     }
 
-    private boolean takesOneMore() throws IOException {
+    private boolean tryConnect() throws IOException {
         Socket socket = new Socket();
         waiting.add(socket);
         try {

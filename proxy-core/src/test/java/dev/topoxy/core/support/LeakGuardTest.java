@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class LeakGuardTest {
 
-    private static int lose() {
+    private static int leakBuffer() {
         ByteBuf lost = PooledByteBufAllocator.DEFAULT.directBuffer(10).writeInt(1);
         return lost.readableBytes();
     }
 
     @Test
     void a_leaked_buffer_is_detected() throws InterruptedException {
-        assertThat(lose()).isEqualTo(4);
+        assertThat(leakBuffer()).isEqualTo(4);
         assertThat(LeakGuard.leaks()).hasSize(1);
         assertThat(LeakGuard.leaks()).isEmpty();
     }

@@ -32,12 +32,12 @@ public final class GoldenFrames {
      * A recorded frame.
      *
      * @param broker {@link #NATIVE}, {@link #DIRECT_4_3} or {@link #DIRECT_4_2}
-     * @param what number and topic from the file name
+     * @param name number and topic from the file name
      * @param version version of the body
      * @param request whether this is a request and not a response
      * @param hex the complete frame, including its size field
      */
-    public record Frame(String broker, String what, ApiKeys api, short version, boolean request, String hex) {
+    public record Frame(String broker, String name, ApiKeys api, short version, boolean request, String hex) {
 
         /** Returns a copy of the complete frame, including its size field. */
         public byte[] bytes() {
@@ -46,7 +46,7 @@ public final class GoldenFrames {
 
         @Override
         public String toString() {
-            return broker + "/" + what + " " + api + " v" + version + (request ? " request" : " response");
+            return broker + "/" + name + " " + api + " v" + version + (request ? " request" : " response");
         }
     }
 
@@ -61,12 +61,12 @@ public final class GoldenFrames {
         return ALL.stream().filter(frame -> frame.broker().equals(broker)).toList();
     }
 
-    /** Returns the frame whose {@link Frame#what} starts with the text, for example {@code 06-topology-push}. */
-    public static Frame get(String broker, String what) {
+    /** Returns the frame whose {@link Frame#name} starts with the text, for example {@code 06-topology-push}. */
+    public static Frame get(String broker, String name) {
         return of(broker).stream()
-                .filter(frame -> frame.what().startsWith(what))
+                .filter(frame -> frame.name().startsWith(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no frame " + broker + "/" + what));
+                .orElseThrow(() -> new IllegalArgumentException("no frame " + broker + "/" + name));
     }
 
     private static Frame load(String file) {

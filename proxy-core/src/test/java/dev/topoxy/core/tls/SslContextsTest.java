@@ -51,9 +51,9 @@ class SslContextsTest {
     private static void exchange(EmbeddedChannel one, EmbeddedChannel other) {
         boolean moved = true;
         while (moved) {
-            boolean there = pass(one, other);
-            boolean back = pass(other, one);
-            moved = there || back;
+            boolean sent = pass(one, other);
+            boolean received = pass(other, one);
+            moved = sent || received;
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.support.Pieces;
+import dev.topoxy.core.support.SplitPositions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -79,7 +79,7 @@ class FrameDecoderFuzzTest {
     void frames_do_not_depend_on_how_their_bytes_are_split(FuzzedDataProvider data) {
         boolean requests = data.consumeBoolean();
         long pauses = data.consumeLong();
-        int[] cuts = Pieces.cuts(data, 0, 1);
+        int[] cuts = SplitPositions.cuts(data, 0, 1);
         byte[] bytes = data.consumeRemainingAsBytes();
         Recorder recorder = new Recorder();
         FrameDecoder decoder =

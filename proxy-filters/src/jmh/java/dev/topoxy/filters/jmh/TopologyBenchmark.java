@@ -53,9 +53,9 @@ public class TopologyBenchmark {
     private Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> heartbeatFilter;
     private Filter<StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> describeFilter;
     private ByteBuf heartbeat;
-    private ByteBuf heartbeatAnswer;
+    private ByteBuf heartbeatResponse;
     private ByteBuf describe;
-    private ByteBuf describeAnswer;
+    private ByteBuf describeResponse;
 
     @Setup
     public void fill() {
@@ -75,7 +75,7 @@ public class TopologyBenchmark {
         heartbeatFilter = find(filters, heartbeats, ApiKeys.STREAMS_GROUP_HEARTBEAT);
         heartbeatFilter.handle(request, heartbeats).join();
         heartbeat = encode(request.setMemberEpoch(1).setTopology(null), ApiKeys.STREAMS_GROUP_HEARTBEAT, 1);
-        heartbeatAnswer = response(ApiKeys.STREAMS_GROUP_HEARTBEAT, accepted);
+        heartbeatResponse = response(ApiKeys.STREAMS_GROUP_HEARTBEAT, accepted);
 
         StreamsGroupDescribeResponseData described = new StreamsGroupDescribeResponseData()
                 .setGroups(List.of(new StreamsGroupDescribeResponseData.DescribedGroup()
@@ -94,20 +94,20 @@ public class TopologyBenchmark {
                         .setIncludeTopologyDescription(true),
                 ApiKeys.STREAMS_GROUP_DESCRIBE,
                 1);
-        describeAnswer = response(ApiKeys.STREAMS_GROUP_DESCRIBE, described);
+        describeResponse = response(ApiKeys.STREAMS_GROUP_DESCRIBE, described);
     }
 
     @Benchmark
     public void heartbeatInTheSteadyState() {
         heartbeats.response =
-                Messages.readResponse(ApiKeys.STREAMS_GROUP_HEARTBEAT, (short) 0, heartbeatAnswer.duplicate());
+                Messages.readResponse(ApiKeys.STREAMS_GROUP_HEARTBEAT, (short) 0, heartbeatResponse.duplicate());
         through(heartbeatFilter, new StreamsGroupHeartbeatRequestData(), heartbeat, heartbeats);
     }
 
     @Benchmark
     public void describeWithDescription() {
         describes.response =
-                Messages.readResponse(ApiKeys.STREAMS_GROUP_DESCRIBE, (short) 0, describeAnswer.duplicate());
+                Messages.readResponse(ApiKeys.STREAMS_GROUP_DESCRIBE, (short) 0, describeResponse.duplicate());
         through(describeFilter, new StreamsGroupDescribeRequestData(), describe, describes);
     }
 

@@ -41,11 +41,11 @@ class PushRequestsTest {
     @Test
     void a_push_is_requested_at_most_five_times() {
         requests.repeat(0);
-        int asked = 0;
+        int requestCount = 0;
         for (int hour = 0; hour < 100; hour++) {
-            asked += requests.request(false, seconds(3600L * hour)) ? 1 : 0;
+            requestCount += requests.request(false, seconds(3600L * hour)) ? 1 : 0;
         }
-        assertThat(asked).isEqualTo(5);
+        assertThat(requestCount).isEqualTo(5);
         assertThat(requests.isRepetitionDue()).isFalse();
     }
 

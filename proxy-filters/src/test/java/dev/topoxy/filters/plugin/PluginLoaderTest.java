@@ -31,7 +31,7 @@ class PluginLoaderTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
 
-    private static final String OWN = """
+    private static final String PLUGIN_TEMPLATE = """
             package acme;
             import dev.topoxy.plugin.*;
             import java.util.*;
@@ -90,8 +90,8 @@ class PluginLoaderTest {
         plugins = Files.createDirectory(temporary.resolve("plugins"));
     }
 
-    private static String own(String constructor, String configure, String answer) {
-        return String.format(OWN, "", constructor, configure, answer);
+    private static String pluginSource(String constructor, String configure, String result) {
+        return String.format(PLUGIN_TEMPLATE, "", constructor, configure, result);
     }
 
     private Path jar(String className, String source, String name) throws IOException {
@@ -137,7 +137,7 @@ class PluginLoaderTest {
     void a_plugin_with_the_interface_of_the_proxy_is_loaded_and_configured() throws Exception {
         jar(
                 "acme.OwnPlugin",
-                own("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
+                pluginSource("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
                 "own.jar");
         try (var service = create("acme.OwnPlugin")) {
             assertThat(service).isInstanceOf(PluginService.class);
@@ -151,7 +151,7 @@ class PluginLoaderTest {
     void finding_a_plugin_does_not_execute_its_code() throws Exception {
         jar(
                 "acme.OwnPlugin",
-                own("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
+                pluginSource("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
                 "eager.jar");
         PluginLoader.check(settings("acme.OwnPlugin", Optional.of(plugins)));
         assertThat(loadError("acme.OwnPlugin"))
@@ -210,7 +210,7 @@ class PluginLoaderTest {
 
     @Test
     void plugins_can_use_different_versions_of_a_library() throws Exception {
-        String answer = "acme.Library.VERSION + isolated()";
+        String result = "acme.Library.VERSION + isolated()";
         String isolated = """
                 private static String isolated() {
                     try {
@@ -230,10 +230,10 @@ class PluginLoaderTest {
                             "package acme; public class Library { public static final Object VERSION = \"" + version
                                     + "\"; }")
                     .writeTo(directory.resolve("library.jar"));
-            String source = own(isolated, "", answer).replace("OwnPlugin", "OwnPlugin" + version);
+            String source = pluginSource(isolated, "", result).replace("OwnPlugin", "OwnPlugin" + version);
             PluginJar.in(temporary)
                     .with("acme.OwnPlugin" + version, source)
-                    .seeing(library)
+                    .withDependency(library)
                     .writeTo(directory.resolve("plugin.jar"));
         }
         try (var first = create("acme.OwnPlugin1");
@@ -281,15 +281,15 @@ class PluginLoaderTest {
 
     @Test
     void an_unusable_constructor_is_reported_with_the_reason() throws Exception {
-        jar("acme.OwnPlugin", own("public OwnPlugin(String url) {}", "", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", pluginSource("public OwnPlugin(String url) {}", "", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("no public constructor without arguments");
         jar(
                 "acme.OwnPlugin",
-                own("public OwnPlugin() { throw new IllegalStateException(\"no disk\"); }", "", "\"\""),
+                pluginSource("public OwnPlugin() { throw new IllegalStateException(\"no disk\"); }", "", "\"\""),
                 "own.jar");
         assertThat(loadError("acme.OwnPlugin"))
                 .contains("failed in its constructor", "IllegalStateException", "no disk");
-        jar("acme.OwnPlugin", String.format(OWN, "abstract", "", "", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", String.format(PLUGIN_TEMPLATE, "abstract", "", "", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("not abstract");
     }
 
@@ -302,7 +302,7 @@ class PluginLoaderTest {
 
     @Test
     void the_error_for_rejected_settings_has_the_message_of_the_plugin() throws Exception {
-        jar("acme.OwnPlugin", own("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", pluginSource("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("[url]", "IllegalArgumentException", "url\\nis bad");
     }
 
@@ -328,11 +328,11 @@ class PluginLoaderTest {
                 .with("acme.Library", "package acme; public class Library { public static void touch() {} }")
                 .writeTo(temporary.resolve("library.jar"));
         for (String source : new String[] {
-            own("", "acme.Library.touch();", "\"\""), own("static { acme.Library.touch(); }", "", "\"\"")
+            pluginSource("", "acme.Library.touch();", "\"\""), pluginSource("static { acme.Library.touch(); }", "", "\"\"")
         }) {
             PluginJar.in(temporary)
                     .with("acme.OwnPlugin", source)
-                    .seeing(library)
+                    .withDependency(library)
                     .writeTo(plugins.resolve("own.jar"));
             assertThat(loadError("acme.OwnPlugin")).contains("acme/Library", "jar and its libraries");
         }

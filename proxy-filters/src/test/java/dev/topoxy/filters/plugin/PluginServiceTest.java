@@ -140,14 +140,14 @@ class PluginServiceTest {
     @MethodSource("failures")
     void thrown_and_returned_failures_are_mapped_to_error_codes(
             String name, Throwable failure, Errors error, String message) {
-        List<Callable<CompletableFuture<Void>>> ways = List.of(() -> CompletableFuture.failedFuture(failure), () -> {
+        List<Callable<CompletableFuture<Void>>> failureModes = List.of(() -> CompletableFuture.failedFuture(failure), () -> {
             if (failure instanceof Error e) {
                 throw e;
             }
             throw (Exception) failure;
         });
-        for (var way : ways) {
-            plugin.set = way;
+        for (var failureMode : failureModes) {
+            plugin.set = failureMode;
             var service = service(LONG, 1, 1);
             try (var log = new LogLines(PluginCalls.class)) {
                 Throwable response = failure(set(service));
@@ -369,8 +369,8 @@ class PluginServiceTest {
 
     @Test
     void the_context_class_loader_is_that_of_the_plugin_during_calls() {
-        var own = new ClassLoader(getClass().getClassLoader()) {};
-        var service = service(LONG, 1, 1, own);
+        var pluginLoader = new ClassLoader(getClass().getClassLoader()) {};
+        var service = service(LONG, 1, 1, pluginLoader);
         var seen = new AtomicReference<ClassLoader>();
         plugin.required = () -> {
             seen.set(Thread.currentThread().getContextClassLoader());
@@ -378,7 +378,7 @@ class PluginServiceTest {
         };
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
-        assertThat(seen).hasValue(own);
+        assertThat(seen).hasValue(pluginLoader);
         assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
         plugin.set = () -> {
             seen.set(Thread.currentThread().getContextClassLoader());
@@ -386,7 +386,7 @@ class PluginServiceTest {
         };
         seen.set(null);
         set(service).join();
-        assertThat(seen).hasValue(own);
+        assertThat(seen).hasValue(pluginLoader);
     }
 
     @Test

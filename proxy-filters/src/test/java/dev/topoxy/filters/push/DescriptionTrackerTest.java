@@ -174,11 +174,11 @@ class DescriptionTrackerTest {
                         }))
                         .toList();
                 start.countDown();
-                int asked = 0;
+                int requestCount = 0;
                 for (Future<Decision> member : members) {
-                    asked += member.get() == Decision.ASK ? 1 : 0;
+                    requestCount += member.get() == Decision.ASK ? 1 : 0;
                 }
-                assertThat(asked).as("requests in backoff %s", backoff).isEqualTo(1);
+                assertThat(requestCount).as("requests in backoff %s", backoff).isEqualTo(1);
                 clock.advance(3_600_000);
             }
         } finally {

@@ -59,13 +59,13 @@ public final class ScriptedBroker {
     }
 
     @SuppressWarnings("unchecked")
-    public <Q extends ApiMessage> void answer(ApiKeys api, Function<Q, ? extends ApiMessage> answer) {
+    public <Q extends ApiMessage> void answer(ApiKeys api, Function<Q, ? extends ApiMessage> handler) {
         responses.put(
-                api, request -> CompletableFuture.completedFuture((Q) request).thenApply(answer));
+                api, request -> CompletableFuture.completedFuture((Q) request).thenApply(handler));
     }
 
-    public void answerLater(ApiKeys api, CompletableFuture<? extends ApiMessage> answer) {
-        responses.put(api, request -> answer);
+    public void answerLater(ApiKeys api, CompletableFuture<? extends ApiMessage> response) {
+        responses.put(api, request -> response);
     }
 
     public List<Received> received() {
@@ -84,11 +84,11 @@ public final class ScriptedBroker {
         }
         ApiMessage arrived = reread(request, api.messageType.newRequest(), version);
         received.add(new Received(api, version, arrived));
-        var answer = responses.get(api);
-        if (answer == null) {
+        var handler = responses.get(api);
+        if (handler == null) {
             throw new AssertionError("Unexpected request " + api + " v" + version);
         }
-        return answer.apply(arrived)
+        return handler.apply(arrived)
                 .thenApply(response -> (R) reread(response, api.messageType.newResponse(), version));
     }
 

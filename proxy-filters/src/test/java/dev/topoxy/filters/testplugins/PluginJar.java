@@ -36,7 +36,7 @@ public final class PluginJar {
         return this;
     }
 
-    public PluginJar seeing(Path jar) {
+    public PluginJar withDependency(Path jar) {
         classPath.add(jar.toString());
         return this;
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class DescriptionMemoryTest {
 
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     /** The part of the share that large reservations can use. */
     private static final int ALL = 2_800;
@@ -18,7 +18,7 @@ class DescriptionMemoryTest {
     private final DescriptionMemory memory = new DescriptionMemory(share);
 
     private CompletableFuture<Boolean> acquire(long bytes) {
-        return memory.acquire(bytes, PATIENCE_MS);
+        return memory.acquire(bytes, TIMEOUT_MS);
     }
 
     @Test
@@ -46,8 +46,8 @@ class DescriptionMemoryTest {
     @Test
     void a_reservation_fails_if_there_is_never_enough() {
         assertThat(acquire(ALL)).isCompletedWithValue(true);
-        CompletableFuture<Boolean> impatient = memory.acquire(200, 40);
-        assertThat(impatient.join()).isFalse();
+        CompletableFuture<Boolean> withShortTimeout = memory.acquire(200, 40);
+        assertThat(withShortTimeout.join()).isFalse();
 
         memory.release(ALL);
         assertThat(acquire(200)).as("no other reservation waits").isCompletedWithValue(true);

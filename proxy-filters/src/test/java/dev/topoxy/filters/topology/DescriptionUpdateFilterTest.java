@@ -326,19 +326,19 @@ class DescriptionUpdateFilterTest {
     void a_slow_plugin_only_delays_the_response_to_the_push() {
         CompletableFuture<Void> never = new CompletableFuture<>();
         service.set = topology -> never;
-        CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> answer =
+        CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> response =
                 connection.send(group.push("m1"), 0);
         assertThat(heartbeat(group.heartbeat("m1")).errorCode()).isZero();
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
     }
 
     @Test
     void a_push_is_rejected_with_an_explanation_if_the_topology_is_unknown() {
         group.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
         heartbeat(group.heartbeat("m1"));
-        StreamsGroupTopologyDescriptionUpdateResponseData answer = send(group.push("m1"));
-        assertThat(answer.errorCode()).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code());
-        assertThat(answer.errorMessage()).contains("DESCRIBE");
+        StreamsGroupTopologyDescriptionUpdateResponseData response = send(group.push("m1"));
+        assertThat(response.errorCode()).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code());
+        assertThat(response.errorMessage()).contains("DESCRIBE");
     }
 
     @Test
@@ -381,10 +381,10 @@ class DescriptionUpdateFilterTest {
 
     private void assertResponse(
             StreamsGroupTopologyDescriptionUpdateRequestData push, Errors error, @Nullable String message) {
-        StreamsGroupTopologyDescriptionUpdateResponseData answer = send(push);
-        assertThat(Errors.forCode(answer.errorCode())).isEqualTo(error);
-        assertThat(answer.errorMessage()).isEqualTo(message);
-        assertThat(answer.throttleTimeMs()).isZero();
+        StreamsGroupTopologyDescriptionUpdateResponseData response = send(push);
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(error);
+        assertThat(response.errorMessage()).isEqualTo(message);
+        assertThat(response.throttleTimeMs()).isZero();
     }
 
     private StreamsGroupTopologyDescriptionUpdateResponseData send(

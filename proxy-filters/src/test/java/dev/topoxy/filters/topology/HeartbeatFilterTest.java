@@ -227,12 +227,12 @@ class HeartbeatFilterTest {
 
     @Test
     void a_describe_that_could_not_be_sent_is_retried_by_another_connection() {
-        ScriptedBroker mute = new ScriptedBroker();
-        group.on(mute);
-        mute.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
+        ScriptedBroker withoutDescribe = new ScriptedBroker();
+        group.on(withoutDescribe);
+        withoutDescribe.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
         TopologyDescriptionFilters filters =
                 TestFilters.create(service, TopologyDescriptionSettings.memory(), () -> now);
-        StreamsGroupHeartbeatResponseData response = new ScriptedConnection(mute, filters)
+        StreamsGroupHeartbeatResponseData response = new ScriptedConnection(withoutDescribe, filters)
                 .<StreamsGroupHeartbeatResponseData>send(group.heartbeat("m1"), 1)
                 .join();
         assertThat(response.errorCode()).isZero();

@@ -119,10 +119,10 @@ class RestartDetectorTest {
     private Errors pushAndGetError(String member, String node) {
         var request = group.push(member);
         request.topologyDescription().subtopologies().get(0).nodes().get(0).setName(node);
-        StreamsGroupTopologyDescriptionUpdateResponseData answer = connection
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
                 .<StreamsGroupTopologyDescriptionUpdateResponseData>send(request, 0)
                 .join();
-        return Errors.forCode(answer.errorCode());
+        return Errors.forCode(response.errorCode());
     }
 
     private static String described(ScriptedConnection connection) {

@@ -42,12 +42,12 @@ class ReadingLagTest {
 
     @Test
     void the_end_of_the_topic_is_checked_every_five_seconds() {
-        AtomicInteger looks = new AtomicInteger();
+        AtomicInteger checks = new AtomicInteger();
         for (int second = 0; second <= 10; second++) {
-            lag.update(() -> OptionalLong.of(looks.incrementAndGet()));
+            lag.update(() -> OptionalLong.of(checks.incrementAndGet()));
             advance(Duration.ofSeconds(1));
         }
-        assertThat(looks).hasValue(3);
+        assertThat(checks).hasValue(3);
     }
 
     private void advance(Duration time) {

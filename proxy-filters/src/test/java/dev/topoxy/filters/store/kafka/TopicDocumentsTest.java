@@ -33,7 +33,7 @@ class TopicDocumentsTest {
     private final List<String> incomplete = new ArrayList<>();
     private final List<String> forgotten = new ArrayList<>();
     private final Map<Long, byte[]> topic = new HashMap<>();
-    private int mostGroups = Integer.MAX_VALUE;
+    private int maxGroups = Integer.MAX_VALUE;
     private boolean upToDate;
     private HeapShare share = new HeapShare(HeapOwner.STORE, 1 << 20);
     private TopicDocuments held = documents();
@@ -42,7 +42,7 @@ class TopicDocumentsTest {
         return new TopicDocuments("t", 10, new StoreMemory(share), this::lookUp, new TopicDocuments.Store() {
             @Override
             public boolean register(GroupSummary summary) {
-                return mostGroups-- > 0;
+                return maxGroups-- > 0;
             }
 
             @Override
@@ -206,7 +206,7 @@ class TopicDocumentsTest {
 
     @Test
     void groups_that_exceeded_the_memory_are_loaded_when_the_topic_is_read_again() {
-        mostGroups = 0;
+        maxGroups = 0;
         read(0, -1, document(version(1, "a")));
         assertThat(held.find("g")).isEmpty();
         held.readAll();
@@ -214,7 +214,7 @@ class TopicDocumentsTest {
         assertThat(held.isOmitted("other")).isFalse();
         assertThat(held.shouldReread()).isTrue();
 
-        mostGroups = 1;
+        maxGroups = 1;
         held.readAgain(record(0));
         held.readAll();
         assertThat(held.isOmitted("g")).isFalse();
@@ -224,12 +224,12 @@ class TopicDocumentsTest {
 
     @Test
     void deleted_groups_are_not_loaded_when_the_topic_is_read_again() {
-        mostGroups = 0;
+        maxGroups = 0;
         read(0, -1, document(version(1, "a")));
         held.read(new TopicRecord("topology:g", Optional.empty(), 0, 1, 0, OptionalLong.empty()));
         assertThat(held.isOmitted("g")).isFalse();
 
-        mostGroups = 1;
+        maxGroups = 1;
         held.readAgain(record(0));
         assertThat(held.find("g")).isEmpty();
     }

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Passes frames to rewriters in pieces and counts the memory that is still allocated. */
-final class Feed {
+final class ChunkFeeder {
 
     /** Minimum size of the first piece of a frame: the size field and the correlation id. */
     static final int FIRST = 8;
@@ -27,22 +27,22 @@ final class Feed {
     }
 
     /** Rewrites a frame that is split at the given positions, and returns the output. */
-    byte[] through(FrameRewriter rewriter, byte[] frame, int... cuts) {
+    byte[] rewrite(FrameRewriter rewriter, byte[] frame, int... cuts) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(frame.length);
-        List<ByteBuf> given = new ArrayList<>();
+        List<ByteBuf> output = new ArrayList<>();
         int from = 0;
         for (int cut : IntStream.concat(Arrays.stream(cuts), IntStream.of(frame.length))
                 .toArray()) {
             try {
-                rewriter.rewrite(chunk(frame, from, cut), given::add);
+                rewriter.rewrite(chunk(frame, from, cut), output::add);
             } catch (RuntimeException e) {
-                given.forEach(ByteBuf::release);
+                output.forEach(ByteBuf::release);
                 rewriter.abandon();
                 throw e;
             }
             from = cut;
         }
-        for (ByteBuf bytes : given) {
+        for (ByteBuf bytes : output) {
             byte[] copy = new byte[bytes.readableBytes()];
             bytes.readBytes(copy);
             out.writeBytes(copy);
@@ -63,7 +63,7 @@ final class Feed {
                 .toArray();
     }
 
-    long bytesHeld() {
+    long allocatedBytes() {
         return allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory();
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Returns an address that contains the node id. Every fifth node has no address. */
-final class TestMap implements AddressMap {
+final class TestAddressMap implements AddressMap {
 
     final Map<Integer, HostPort> met = new TreeMap<>();
     final List<String> clusterIds = new ArrayList<>();

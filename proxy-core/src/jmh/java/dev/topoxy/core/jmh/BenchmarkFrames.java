@@ -16,13 +16,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Creates the frames for benchmarks. */
-final class Frames {
+final class BenchmarkFrames {
 
     static final int READ_BYTES = 64 * 1024;
 
     private static final int BROKERS = 3;
 
-    private Frames() {}
+    private BenchmarkFrames() {}
 
     /** The records are zeros, because they are never read. */
     static ByteBuf fetch(short version, int partitions, int recordBytesPerPartition) {

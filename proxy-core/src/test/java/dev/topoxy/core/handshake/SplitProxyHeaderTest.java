@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Reads headers of both versions with all kinds of addresses, split into two pieces at each position and into single
  * bytes.
  */
-class ProxyHeaderCutTest {
+class SplitProxyHeaderTest {
 
     private static final InetSocketAddress BALANCER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000);
     private static final String SIGNATURE = "0d0a0d0a000d0a515549540a";

@@ -13,10 +13,10 @@ import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** Computes the expected result of rewriting a response with {@link TestMap}, based on the decoded message. */
-final class Expected {
+/** Computes the expected result of rewriting a response with {@link TestAddressMap}, based on the decoded message. */
+final class ExpectedResponses {
 
-    private Expected() {}
+    private ExpectedResponses() {}
 
     static SampleResponse translated(SampleResponse sample) {
         SampleResponse copy = sample.copy();
@@ -81,7 +81,7 @@ final class Expected {
     /** Returns the address for clients, or an empty result if the address of the broker is invalid. */
     private static Optional<HostPort> client(int nodeId, String host, int port) {
         boolean possible = nodeId >= 0 && !host.isBlank() && port >= 0 && port <= 65535;
-        return possible ? TestMap.forNode(nodeId) : Optional.empty();
+        return possible ? TestAddressMap.forNode(nodeId) : Optional.empty();
     }
 
     private static void coordinators(FindCoordinatorResponseData data) {
@@ -119,25 +119,25 @@ final class Expected {
     /** Removes the endpoints and the tagged fields of the response. Returns whether it had endpoints. */
     static boolean strip(ApiMessage body) {
         List<RawTaggedField> tags = body.unknownTaggedFields();
-        boolean had;
+        boolean hadEndpoints;
         if (body instanceof FetchResponseData data) {
-            had = !data.nodeEndpoints().isEmpty();
+            hadEndpoints = !data.nodeEndpoints().isEmpty();
             data.nodeEndpoints().clear();
         } else if (body instanceof ProduceResponseData data) {
-            had = !data.nodeEndpoints().isEmpty();
+            hadEndpoints = !data.nodeEndpoints().isEmpty();
             data.nodeEndpoints().clear();
         } else if (body instanceof ShareFetchResponseData data) {
-            had = !data.nodeEndpoints().isEmpty();
+            hadEndpoints = !data.nodeEndpoints().isEmpty();
             data.nodeEndpoints().clear();
             tags.clear();
         } else if (body instanceof ShareAcknowledgeResponseData data) {
-            had = !data.nodeEndpoints().isEmpty();
+            hadEndpoints = !data.nodeEndpoints().isEmpty();
             data.nodeEndpoints().clear();
             tags.clear();
         } else {
             throw new IllegalArgumentException(body.getClass().getName());
         }
         tags.removeIf(tag -> tag.tag() <= NodeEndpointsMask.UNKNOWN_TAG);
-        return had;
+        return hadEndpoints;
     }
 }

@@ -17,14 +17,14 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Generates responses of all APIs that contain addresses. */
-final class Samples extends SampleFields {
+final class SampleResponses extends SampleFields {
 
-    private Samples(int seed, ApiKeys api, short version) {
+    private SampleResponses(int seed, ApiKeys api, short version) {
         super(seed, api, version);
     }
 
     static SampleResponse of(ApiKeys api, short version, int seed) {
-        Samples samples = new Samples(seed, api, version);
+        SampleResponses samples = new SampleResponses(seed, api, version);
         ApiMessage body = switch (api) {
             case METADATA -> samples.metadata();
             case FIND_COORDINATOR -> samples.findCoordinator();

@@ -4,11 +4,11 @@ import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import java.util.TreeSet;
 
 /** Chooses positions at which a fuzz test splits a stream of bytes. */
-public final class Pieces {
+public final class SplitPositions {
 
     private static final int MAX_CUTS = 12;
 
-    private Pieces() {}
+    private SplitPositions() {}
 
     /**
      * Returns ascending positions in a stream that ends with all remaining bytes of {@code data}.
