@@ -1,4 +1,4 @@
-package dev.topoxy.core.testing;
+package dev.topoxy.core.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

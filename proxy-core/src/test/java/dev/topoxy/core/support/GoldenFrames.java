@@ -1,4 +1,4 @@
-package dev.topoxy.core.testing;
+package dev.topoxy.core.support;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,0 @@
-/** Recorded frames for tests. */
-@NullMarked
-package dev.topoxy.core.testing;
-
-import org.jspecify.annotations.NullMarked;
