@@ -52,7 +52,7 @@ class TopoxyTest {
     }
 
     @Test
-    void every_command_has_a_help() {
+    void every_command_has_a_help_text() {
         for (String command : List.of("groups", "describe", "diff", "check-topology", "health", "ping")) {
             assertThat(run(command, "--help")).isZero();
             assertThat(out.toString()).contains("Usage: topoxy " + command, "Example:", "Exit codes:");
@@ -233,7 +233,7 @@ class TopoxyTest {
     private int run(String... args) {
         return topoxy(config -> {
                     started.set(config);
-                    throw new IOException("started although it must not");
+                    throw new IOException("The proxy must not be started");
                 })
                 .run(args);
     }

@@ -117,7 +117,7 @@ final class AccessScenarios {
         }
     }
 
-    /** Joins a member and pushes for it as the same user, like an application does. */
+    /** Joins a member and pushes for it as the same user, as an application does. */
     private static void joinAndPush(ScenarioRun run) throws Exception {
         try (RawClient client = login(run, "member")) {
             ScenarioMember member =

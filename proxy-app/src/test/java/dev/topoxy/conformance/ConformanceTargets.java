@@ -107,7 +107,7 @@ final class ConformanceTargets implements AutoCloseable {
 
     /**
      * Returns the configuration of the proxy. It has many threads for the plugin, because calls of some scenarios
-     * block. It allows changed topologies, which no group may notice whose topology does not change.
+     * block. It allows changed topologies, which must not affect groups whose topology stays the same.
      */
     private static String config(String name, String bootstrap, String listen, Path plugins) {
         return """

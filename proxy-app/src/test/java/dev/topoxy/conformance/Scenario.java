@@ -8,8 +8,8 @@ package dev.topoxy.conformance;
 record Scenario(String name, Script script) {
 
     /**
-     * Runs the scenario at one target. Use {@link ScenarioRun#expect} to check the expected result, because both targets
-     * might fail in the same way.
+     * Runs the scenario at one target. Use {@link ScenarioRun#expect} to check the expected result, because both
+     * targets might fail in the same way.
      */
     @FunctionalInterface
     interface Script {

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResp
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A member of a streams group that sends the requests of a scenario, and keeps its epoch and tasks like a client does.
+ * A member of a streams group that sends the requests of a scenario, and keeps its epoch and tasks as a client does.
  */
 final class ScenarioMember {
 

@@ -156,7 +156,7 @@ final class Containers implements AutoCloseable {
         return topoxy;
     }
 
-    /** Sends SIGTERM like a container engine does, and returns the exit code. */
+    /** Sends SIGTERM as a container engine does, and returns the exit code. */
     long stopTopoxy() {
         var docker = topoxy.getDockerClient();
         docker.stopContainerCmd(topoxy.getContainerId()).withTimeout(30).exec();

@@ -9,7 +9,7 @@ import dev.topoxy.testkit.SharedBrokers;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the main purpose of the product. */
+/** Tests the main use case: describing a topology through the proxy on a broker without native support. */
 class MainJobIT {
 
     @ParameterizedTest

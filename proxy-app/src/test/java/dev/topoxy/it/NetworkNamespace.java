@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 final class NetworkNamespace implements AutoCloseable {
 
-    /** The address of this machine in the connection. */
+    /** The address at which processes in the namespace reach the host. */
     static final String HOST_ADDRESS = "10.213.31.1";
 
     private static final String NAMESPACE_ADDRESS = "10.213.31.2";
@@ -35,7 +35,7 @@ final class NetworkNamespace implements AutoCloseable {
             String failure = run(command.split(" ", -1));
             if (!failure.isEmpty()) {
                 network.close();
-                String reason = "no network can be made here: " + command + ": " + failure;
+                String reason = "cannot create a network namespace: " + command + ": " + failure;
                 System.out.println("Skipped: " + reason);
                 Assumptions.abort(reason);
             }

@@ -70,7 +70,7 @@ class NodePortsIT {
         admin.listTransactions().all().get(60, TimeUnit.SECONDS);
     }
 
-    /** Reconnects like a client does until there is a response, which must come from this node. */
+    /** Reconnects as a client does until there is a response, which must come from this node. */
     private static void assertPortLeadsToNode(CheckedProxy proxy, int id, String password) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData()
                 .setResources(List.of(new DescribeConfigsResource()

@@ -148,7 +148,7 @@ final class NormalClients implements AutoCloseable {
         }
     }
 
-    /** Checks the liveness on a new connection, like Kubernetes does. */
+    /** Checks the liveness on a new connection, as Kubernetes does. */
     private static void checkLiveness(String admin) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) new URL("http://" + admin + "/livez").openConnection();
         connection.setRequestProperty("Connection", "close");

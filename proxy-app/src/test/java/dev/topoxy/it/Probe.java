@@ -95,7 +95,7 @@ final class Probe implements AutoCloseable {
         longestWait = Math.max(longestWait, System.nanoTime() - lastSuccess);
     }
 
-    /** Returns the figures since the last call. */
+    /** Returns the statistics since the last call. */
     synchronized Statistics statistics() {
         endWait();
         long[] sorted = nanos.build().sorted().toArray();

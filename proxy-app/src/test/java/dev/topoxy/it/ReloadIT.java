@@ -118,7 +118,7 @@ class ReloadIT {
 
     /** Without retries, a producer reports every lost connection as an error. */
     @Test
-    void a_producer_notices_nothing_while_other_clusters_change() throws Exception {
+    void a_producer_is_not_affected_by_changes_to_other_clusters() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(

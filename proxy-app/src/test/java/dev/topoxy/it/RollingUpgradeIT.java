@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests a cluster with brokers of two releases, like during a rolling upgrade. */
+/** Tests a cluster with brokers of two releases, as during a rolling upgrade. */
 @Tag("long")
 class RollingUpgradeIT {
 

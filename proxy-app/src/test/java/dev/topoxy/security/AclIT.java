@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks that the authorizer of the broker decides who may push through the proxy, like on a native broker. */
+/** Checks that the authorizer of the broker decides who may push through the proxy, as on a native broker. */
 class AclIT {
 
     private static SecuredTargets targets;

@@ -94,7 +94,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
         return dropped.getOrDefault(reason, new AtomicLong()).get();
     }
 
-    /** Returns the address under which clients reach a node. */
+    /** Returns the address at which clients reach a node. */
     String nodeAddress(int nodeId) {
         return "127.0.0.1:" + (listen.port() + 1 + nodeId);
     }

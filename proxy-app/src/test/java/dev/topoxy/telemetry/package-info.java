@@ -1,4 +1,4 @@
-/** Client metrics on the real path: clients push them through a proxy to which brokers leave them. */
+/** Tests of client metrics with real clients, a proxy, and real brokers. */
 @NullMarked
 package dev.topoxy.telemetry;
 

@@ -62,7 +62,7 @@ public record ClientTopology(
                             topology.describe(), builder::maybeDecorateInternalTopic)),
                     new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(joined));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Kafka Streams is built differently", e);
+            throw new IllegalStateException("The internals of Kafka Streams have changed", e);
         }
     }
 

@@ -26,7 +26,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsTopologyDescription
  * get-fail-        the future of getTopology fails
  * get-throw-       getTopology throws
  * get-null-        getTopology returns null
- * get-empty-       the future of getTopology returns null, like for an unknown group
+ * get-empty-       the future of getTopology returns null, as for an unknown group
  * get-never-       the future of getTopology never completes
  * get-slow-        the future of getTopology completes after three seconds
  * delete-fail-     the future of deleteTopology fails

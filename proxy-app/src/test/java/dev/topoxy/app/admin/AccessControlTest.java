@@ -42,7 +42,7 @@ class AccessControlTest extends AbstractAdminServerTest {
     }
 
     @Test
-    void with_a_token_only_health_and_the_page_are_accessible_without_it() throws Exception {
+    void only_health_checks_and_the_page_are_accessible_without_the_token() throws Exception {
         start(Optional.of(TOKEN), AdminConfig.Open.HEALTH);
         health.listening();
         assertThat(request("GET /readyz")).startsWith("HTTP/1.1 200");

@@ -64,7 +64,7 @@ class AdminServerTest extends AbstractAdminServerTest {
     }
 
     @Test
-    void any_text_fits_into_a_path_and_comes_back_escaped() throws Exception {
+    void a_path_can_contain_any_text_and_is_escaped_in_the_response() throws Exception {
         start();
         String response = request("GET /echo/%3Cimg%20onerror%3D%22x%22%3E%2F..%2F+%F0%9F%98%80");
         assertThat(body(response)).isEqualTo("{\"text\":\"\\u003cimg onerror=\\\"x\\\"\\u003e/../+\\ud83d\\ude00\"}\n");

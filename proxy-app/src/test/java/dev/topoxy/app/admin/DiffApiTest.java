@@ -67,7 +67,7 @@ class DiffApiTest extends AbstractApiTest {
     }
 
     @Test
-    void two_groups_are_compared_and_have_no_state_to_lose_to_each_other() throws Exception {
+    void comparing_two_groups_reports_no_loss_of_state() throws Exception {
         push("blue", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
         push("green", new Uuid(1, 2), Described.small("in", "p", "renamed", "out"));
         String pair = "?fromGroup=blue&toGroup=green";

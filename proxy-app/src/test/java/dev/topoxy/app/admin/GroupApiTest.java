@@ -52,7 +52,7 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void a_group_without_a_description_says_why() throws Exception {
+    void the_reason_for_a_missing_description_is_returned() throws Exception {
         registry.learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("not_requested");
         registry.requestPush(new TopologyVersion("g", 0, new Uuid(7, 7)), () -> true);
@@ -243,7 +243,7 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void a_store_without_memory_for_a_group_says_so() throws Exception {
+    void a_group_that_does_not_fit_in_the_store_is_reported_as_unavailable() throws Exception {
         CompletionException full = new CompletionException(new StoreFullException("This group is not loaded."));
         assertTemporarilyUnavailable(new UnavailableStore(true, full), "This group is not loaded.");
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class HealthTest extends AbstractAdminServerTest {
 
     @Test
-    void it_is_alive_before_it_is_started_and_started_before_it_is_ready() throws Exception {
+    void liveness_precedes_startup_and_startup_precedes_readiness() throws Exception {
         start();
         health.addBrokers("brokers of main", () -> Optional.of("No broker accepts."));
         assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
@@ -38,7 +38,7 @@ class HealthTest extends AbstractAdminServerTest {
     }
 
     @Test
-    void it_stays_alive_while_everything_else_is_stuck() throws Exception {
+    void the_liveness_probe_succeeds_while_the_api_is_stuck() throws Exception {
         start();
         try (Socket one = new Socket(listen.host(), listen.port());
                 Socket other = new Socket(listen.host(), listen.port());

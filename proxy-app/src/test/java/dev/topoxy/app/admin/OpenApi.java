@@ -85,7 +85,7 @@ final class OpenApi {
         }
         schema.required("required")
                 .forEach(name -> assertThat(value.has(name.textValue()))
-                        .as("%s.%s is there", at, name.textValue())
+                        .as("%s.%s is present", at, name.textValue())
                         .isTrue());
     }
 }

@@ -92,7 +92,7 @@ public final class ScriptedBroker {
                 .thenApply(response -> (R) reread(response, api.messageType.newResponse(), version));
     }
 
-    /** Encodes the message and decodes it like the peer does. */
+    /** Encodes the message and decodes it as the peer does. */
     static <M extends ApiMessage> M reread(ApiMessage from, M into, short version) {
         into.read(
                 new ByteBufferAccessor(

@@ -31,7 +31,7 @@ class GroupMetricsTest {
     private final GroupMetrics group = new GroupMetrics("shop", Duration.ofSeconds(30), now);
 
     @Test
-    void a_rate_is_the_difference_of_two_totals_and_unknown_before() {
+    void a_rate_is_unknown_until_two_totals_are_reported() {
         report("a", consumed("orders", "0_0", 1000));
         assertThat(flow().records()).isEmpty();
 

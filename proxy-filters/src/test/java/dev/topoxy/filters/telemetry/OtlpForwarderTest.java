@@ -182,7 +182,7 @@ class OtlpForwarderTest {
 
     /** After a change of the settings, clients still use the old connections for a while. */
     @Test
-    void a_closed_forwarder_does_not_call_the_collector_slow() {
+    void a_closed_forwarder_does_not_report_a_slow_collector() {
         forwarder.close();
         try (LogLines log = new LogLines(OtlpForwarder.class)) {
             forwarder.submit(metrics(1).payload(), ATTRIBUTES);
