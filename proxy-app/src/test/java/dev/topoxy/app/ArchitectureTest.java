@@ -84,12 +84,12 @@ class ArchitectureTest {
     static final ArchRule packages_of_the_app_have_no_cyclic_dependencies =
             slices().matching("dev.topoxy.app.(*)..").should().beFreeOfCycles();
 
-    /** Each package and class that the page names exists. */
+    /** The page lists every package, and each package and class that it names exists. */
     @ArchTest
     static void the_documentation_describes_the_packages_and_classes_that_exist(JavaClasses classes)
             throws IOException {
         String page = Files.readString(Path.of("..", "docs", "architecture.md"));
-        for (String module : List.of("dev.topoxy.core", "dev.topoxy.filters")) {
+        for (String module : List.of("dev.topoxy.core", "dev.topoxy.filters", "dev.topoxy.app")) {
             Set<String> documented = new TreeSet<>();
             page.lines()
                     .dropWhile(line -> !line.startsWith("| package of `" + module + "`"))
@@ -102,7 +102,7 @@ class ArchitectureTest {
                     .map(name -> name.split("\\.", -1)[3])
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(documented).isNotEmpty();
-            assertThat(packages).containsAll(documented);
+            assertThat(documented).containsExactlyElementsOf(packages);
         }
 
         Set<String> named = new TreeSet<>();
@@ -162,4 +162,11 @@ class ArchitectureTest {
             .haveSimpleNameEndingWith("Section")
             .should()
             .bePackagePrivate();
+
+    @ArchTest
+    static void top_level_classes_have_unique_simple_names(JavaClasses classes) {
+        assertThat(classes.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
+                .filteredOn(name -> !name.equals("package-info"))
+                .doesNotHaveDuplicates();
+    }
 }
