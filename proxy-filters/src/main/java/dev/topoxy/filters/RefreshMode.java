@@ -1,6 +1,6 @@
 package dev.topoxy.filters;
 
-/** When the proxy requests a description again that was stored or rejected. */
+/** When the proxy requests a stored or rejected description again. */
 public enum RefreshMode {
     /** When the first member joins an empty group, because the application may have changed in the meantime. */
     ON_RESTART,

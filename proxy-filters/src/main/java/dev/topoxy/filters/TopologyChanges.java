@@ -6,6 +6,6 @@ public enum TopologyChanges {
     REJECT,
     /** Those that keep all state and skip no records. */
     ALLOW_SAFE,
-    /** All that can run at all. */
+    /** Any topology that can run. */
     ALLOW
 }

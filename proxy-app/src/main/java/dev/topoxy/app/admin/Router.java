@@ -23,7 +23,7 @@ final class Router {
     private static final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(Router.class), Duration.ofMinutes(1));
 
-    /** The divisor of the heap share for the part that requests for data leave to metrics. */
+    /** Part of the heap share that is reserved for metrics requests, as a divisor. */
     private static final int METRICS_PART = 8;
 
     private final List<Route> permanent;

@@ -61,7 +61,7 @@ public record Application(
         return topic.startsWith(name + "-") && InternalTopics.hasGeneratedName(topic);
     }
 
-    /** Returns the records per second that flow between the application and other topics than its internal ones. */
+    /** Returns the records per second that flow between the application and its external topics. */
     public OptionalDouble recordsPerSecond(Direction direction) {
         return rate(flow -> flow.direction() == direction && !isInternal(flow.topic()));
     }

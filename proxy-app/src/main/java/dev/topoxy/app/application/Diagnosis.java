@@ -96,7 +96,7 @@ final class Diagnosis {
     }
 
     /**
-     * Finds threads that have processed the same records for minutes. They report the lag of the time before, which may
+     * Finds threads that have processed the same records for minutes. They keep reporting their last lag, which may
      * be 0. A thread that is only slow asks for records after half of {@code max.poll.interval.ms}, which is 2.5
      * minutes.
      */

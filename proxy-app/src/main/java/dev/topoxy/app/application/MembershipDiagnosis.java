@@ -149,7 +149,7 @@ final class MembershipDiagnosis {
         problems.add(Problem.of(
                         last ? Kind.NO_PROGRESS : Kind.MEMBER_REMOVED,
                         removal.time().toString(),
-                        // In the past, because it is still reported for a few minutes after a restart.
+                        // In the past tense, because it is still reported for a few minutes after a restart.
                         (last ? "All instances" : HumanReadable.names(removal.instances())) + " disappeared",
                         "The broker removed "
                                 + HumanReadable.plural(removal.members().size(), "thread") + " of "

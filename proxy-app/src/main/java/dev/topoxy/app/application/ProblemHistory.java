@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
  *
- * @param time time when the problems were last looked for
+ * @param time time of the last diagnosis
  */
 record ProblemHistory(List<Entry> entries, Instant time) {
 
@@ -57,7 +57,7 @@ record ProblemHistory(List<Entry> entries, Instant time) {
         }
     }
 
-    /** Returns the history after the problems of an application have been looked for again. */
+    /** Returns the history after another diagnosis. */
     ProblemHistory after(List<Problem> found, Instant now) {
         List<Entry> next = new ArrayList<>();
         for (Problem problem : found) {

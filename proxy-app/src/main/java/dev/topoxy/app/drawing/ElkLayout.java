@@ -111,7 +111,7 @@ public final class ElkLayout implements Function<Graph, Layout> {
         frame.setDimensions(FRAME_WIDTH, FRAME_HEIGHT);
         frame.setProperty(LayeredOptions.PADDING, new ElkPadding(FRAME_PADDING));
         frame.setProperty(LayeredOptions.NODE_SIZE_CONSTRAINTS, SizeConstraint.minimumSize());
-        // ELK exchanges the two when it lays out from top to bottom.
+        // ELK swaps the two when it lays out from top to bottom.
         frame.setProperty(LayeredOptions.NODE_SIZE_MINIMUM, new KVector(FRAME_HEIGHT, FRAME_WIDTH));
         return frame;
     }

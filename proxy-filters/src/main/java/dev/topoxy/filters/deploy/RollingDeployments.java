@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The deployments of changed topologies in one cluster, as far as their members use this proxy. Failed deployments are
+ * The deployments of changed topologies in one cluster whose members use this proxy. Failed deployments are
  * kept until their members have not tried to join for ten minutes.
  *
  * <p>The state may be lost when the process ends. The broker then rejects waiting members as unknown, so they join and
@@ -28,7 +28,7 @@ public final class RollingDeployments {
     /** Longer than Kubernetes waits before it restarts a container that fails again and again. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** The divisor of the heap share for the maximum size of a join request. */
+    /** A join request may use at most the heap share divided by this number. */
     private static final int JOIN_SHARE_DIVISOR = 32;
 
     private static final int MAX_VERSIONS = 4;

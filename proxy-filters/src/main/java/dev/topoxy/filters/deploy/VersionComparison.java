@@ -23,7 +23,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  *
  * @param allowed the changes that are allowed in the group
  * @param joining the topology in the join requests of the new version
- * @param obstacles reasons why the new version cannot run, whatever the running version is
+ * @param obstacles reasons why the new version cannot run, regardless of the running version
  * @param reuse the consequence of using topics that an earlier version has left behind
  */
 record VersionComparison(
@@ -96,8 +96,8 @@ record VersionComparison(
     }
 
     /**
-     * Returns whether the running version has all that the new version needs. If the new version has run before,
-     * removing what the running version has added then loses nothing that it could miss.
+     * Returns whether the running version has everything that the new version needs. If the new version has run before,
+     * removing what the running version has added then loses nothing that it needs.
      */
     private boolean isContained(StreamsGroupTopologyDescription next, StreamsGroupTopologyDescription current) {
         InternalTopicSettings reversed = running.settings(joining).reversed();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public record Consequence(Severity severity, String title, String text) {
 
-    /** How serious a consequence is, the most serious first. */
+    /** Severities, most serious first. */
     public enum Severity {
         /** The new version cannot run. */
         IMPOSSIBLE("critical", "CANNOT RUN: "),

@@ -40,7 +40,7 @@ public final class GroupRegistry {
     private static final Duration EXPIRY = Duration.ofHours(1);
 
     /**
-     * The divisor of the heap share for the maximum size of a partial topology. A larger one would evict too many
+     * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
      * groups.
      */
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 32;
@@ -165,7 +165,7 @@ public final class GroupRegistry {
         return find(groupId).filter(group -> group.pushes().isRepetitionDue()).isPresent();
     }
 
-    /** Records that the push that was due has succeeded, or that repeating it again cannot help. */
+    /** Records that the push that was due has succeeded, or that repeating it cannot help. */
     public void repeated(String groupId) {
         find(groupId).ifPresent(group -> group.pushes().repeated(nanoTime.getAsLong()));
     }

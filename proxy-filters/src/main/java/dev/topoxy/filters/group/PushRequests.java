@@ -52,7 +52,7 @@ final class PushRequests {
         return repetitionDue;
     }
 
-    /** Records that the push that was due has succeeded, or that repeating it again cannot help. */
+    /** Records that the push that was due has succeeded, or that repeating it cannot help. */
     synchronized void repeated(long now) {
         repetitionDue = false;
         repeatedAt = OptionalLong.of(now);

@@ -42,7 +42,7 @@ final class LineageQueue {
     }
 
     /**
-     * Queues a description again that could not be sent, unless a newer one of its group is queued. Returns the
+     * Requeues a description that could not be sent, unless a newer one of its group is queued. Returns the
      * description if it had to be dropped, because the queue or the heap share is full.
      */
     synchronized Optional<StoredDescription> putBack(StoredDescription description) {

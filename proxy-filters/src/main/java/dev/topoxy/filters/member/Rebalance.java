@@ -64,7 +64,7 @@ public record Rebalance(
         return new Rebalance(other, time, cause, members, instances, interruptions);
     }
 
-    /** Returns this rebalance with what another proxy has noticed of it later. */
+    /** Returns this rebalance merged with the later observations of another proxy. */
     Rebalance and(Rebalance other) {
         return new Rebalance(
                 number,

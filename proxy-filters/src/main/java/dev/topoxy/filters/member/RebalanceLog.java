@@ -32,7 +32,7 @@ final class RebalanceLog {
     /** Changes with the same cause within this time belong to one rebalance, such as all threads of an instance. */
     private static final Duration SAME_CAUSE = Duration.ofSeconds(10);
 
-    /** Time after the last change of a rebalance from which on moved tasks belong to a new one. */
+    /** Tasks that move more than this long after the last change of a rebalance start a new one. */
     private static final Duration SETTLED = Duration.ofSeconds(30);
 
     /** Time until clients have reported that a task is being restored. */

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The client metrics that live metrics are made of. Clients record all of them without a change of their settings. */
+/** The client metrics that live metrics are made of. Clients record all of them by default. */
 enum ClientMetric {
     RECORDS_CONSUMED("stream.topic.records.consumed.total"),
     BYTES_CONSUMED("stream.topic.bytes.consumed.total"),

@@ -30,7 +30,7 @@ final class OtlpForwarder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OtlpForwarder.class);
     private static final int PARTS_OF_SHARE = 4;
 
-    /** The divisor of the share for the part that stays free for live metrics. */
+    /** Part of the share that stays free for live metrics, as a divisor. */
     private static final int FREE_PARTS_OF_SHARE = 16;
 
     private static final int FULL_REQUEST_BYTES = 128 * 1024;

@@ -175,7 +175,7 @@ final class ProtobufReader {
         }
     }
 
-    /** Fills the buffer until it has that many bytes. Returns false if the stream ends before. */
+    /** Fills the buffer until it has that many bytes. Returns false if the stream ends first. */
     private boolean hasBytes(int bytes) throws IOException {
         if (limit - position >= bytes) {
             return true;

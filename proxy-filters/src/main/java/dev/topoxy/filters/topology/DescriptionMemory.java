@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
  */
 final class DescriptionMemory {
 
-    /** The divisor of the share for the part that only small reservations may use. */
+    /** Part of the share that only small reservations may use, as a divisor. */
     private static final int RESERVED_PART = 8;
 
-    /** The divisor of the share for the maximum size of a small reservation. */
+    /** A small reservation is at most the share divided by this number. */
     private static final int SMALL_PART = 32;
 
     private static final int RETRY_MS = 20;

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * A pushed description without its content. All values are claims of the client.
+ * A pushed description without its content. All values come from the client and are unverified.
  *
  * @param descriptionBytes calculates the serialized size of the description, in bytes. Only clients with READ on the
  *     group may cause this work.

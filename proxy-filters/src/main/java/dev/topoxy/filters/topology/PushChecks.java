@@ -41,7 +41,7 @@ final class PushChecks {
                                 (group, clusterId) -> topologyOf(push, group, clusterId)));
     }
 
-    /** Runs the checks that do not depend on the group's members. A member that waits to join needs no others. */
+    /** Runs the checks that do not depend on the group's members. They are sufficient for a waiting member. */
     CompletableFuture<Void> checkRequest(Push push, Call call) {
         return GroupQueries.checkReadAccess(call, push.groupId()).thenAccept(error -> {
             if (error != Errors.NONE && !isAboutThisGroup(error)) {

@@ -78,7 +78,7 @@ final class PushDecision {
         if (error == Errors.NONE) {
             cluster.groups().left(groupId, memberId);
         } else if (REMOVED.contains(error) && members.find(groupId, memberId).isPresent()) {
-            // Any client can provoke these errors for the members of others, but not on their connections.
+            // Any client can trigger these errors for another member, but not on that member's connection.
             cluster.groups().removed(groupId, memberId);
         }
         members.dropped(groupId, memberId);
