@@ -21,8 +21,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
@@ -42,7 +40,7 @@ class CurrentTopologyIT {
     private static final byte NOT_STORED = 1;
     private static final byte AVAILABLE = 3;
 
-    private final KafkaCluster cluster = Brisk.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
+    private final KafkaCluster cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
     private ProxyProcess proxy;
 
     @BeforeEach
@@ -83,29 +81,29 @@ class CurrentTopologyIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap());
                 RawClient direct = RawClient.connect(cluster.bootstrap())) {
             RawMember old = RawMember.of(client, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             deleteDirectly(old);
 
             RawMember recreated = RawMember.older(direct, group, "new");
-            assertThat(recreated.join(Brisk.OTHER_INPUT).errorCode()).isZero();
+            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             if (describedFirst) {
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             }
             RawMember throughProxy = recreated.over(client);
             boolean requestedImmediately = throughProxy.beat().topologyDescriptionRequired();
-            DescribedGroup described = describe(client, group);
+            DescribedGroup described = client.describeGroup(group);
 
             assertThat(described.topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(requestedImmediately || throughProxy.beat().topologyDescriptionRequired())
                     .isTrue();
-            assertThat(throughProxy.push(Brisk.OTHER_INPUT).errorCode()).isZero();
-            DescribedGroup after = describe(client, group);
+            assertThat(throughProxy.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            DescribedGroup after = client.describeGroup(group);
             assertThat(after.topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             assertThat(after.topologyDescription().toString())
-                    .contains(Brisk.OTHER_INPUT)
-                    .doesNotContain("'" + Brisk.INPUT + "'", "[" + Brisk.INPUT + "]");
+                    .contains(FastHeartbeatBroker.OTHER_INPUT)
+                    .doesNotContain("'" + FastHeartbeatBroker.INPUT + "'", "[" + FastHeartbeatBroker.INPUT + "]");
         }
     }
 
@@ -123,9 +121,9 @@ class CurrentTopologyIT {
         try (ProxyProcess storing = withStore(fileStore, directory)) {
             try (RawClient client = RawClient.connect(storing.bootstrap())) {
                 RawMember old = RawMember.of(client, group, "old");
-                old.join(Brisk.INPUT);
-                assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                old.join(FastHeartbeatBroker.INPUT);
+                assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
                 deleteDirectly(old);
             }
             if (proxyRestarts) {
@@ -134,13 +132,13 @@ class CurrentTopologyIT {
             try (RawClient client = RawClient.connect(storing.bootstrap())) {
                 RawMember first =
                         olderClient ? RawMember.older(client, group, "first") : RawMember.of(client, group, "first");
-                assertThat(first.join(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(first.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
 
                 RawMember newer = RawMember.of(client, group, "newer");
-                newer.join(Brisk.INPUT);
-                assertThat(newer.push(Brisk.INPUT).errorCode()).isZero();
-                assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                newer.join(FastHeartbeatBroker.INPUT);
+                assertThat(newer.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             }
         }
     }
@@ -155,18 +153,18 @@ class CurrentTopologyIT {
                 RawClient toOne = RawClient.connect(one.bootstrap());
                 RawClient toOther = RawClient.connect(other.bootstrap())) {
             RawMember old = RawMember.of(toOne, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
-            Awaitility.await().until(() -> describe(toOther, group).topologyDescriptionStatus() == AVAILABLE);
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+            Awaitility.await().until(() -> toOther.describeGroup(group).topologyDescriptionStatus() == AVAILABLE);
             deleteDirectly(old);
 
             assertThat(RawMember.older(toOther, group, "first")
-                            .join(Brisk.INPUT)
+                            .join(FastHeartbeatBroker.INPUT)
                             .errorCode())
                     .isZero();
 
-            assertThat(describe(toOther, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            Awaitility.await().until(() -> describe(toOne, group).topologyDescriptionStatus() == NOT_STORED);
+            assertThat(toOther.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+            Awaitility.await().until(() -> toOne.describeGroup(group).topologyDescriptionStatus() == NOT_STORED);
         }
     }
 
@@ -181,17 +179,17 @@ class CurrentTopologyIT {
         String group = "recreated-through-the-proxy";
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember old = RawMember.of(client, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             deleteDirectly(old);
 
             RawMember recreated = RawMember.of(client, group, "new");
 
-            assertThat(recreated.join(Brisk.OTHER_INPUT).topologyDescriptionRequired())
+            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).topologyDescriptionRequired())
                     .isTrue();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            assertThat(recreated.push(Brisk.OTHER_INPUT).errorCode()).isZero();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+            assertThat(recreated.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }
 
@@ -227,10 +225,10 @@ class CurrentTopologyIT {
                 RawClient toFirst = RawClient.connect(first.bootstrap());
                 RawClient toSecond = RawClient.connect(second.bootstrap())) {
             RawMember member = RawMember.of(toFirst, "of-two-proxies", "member");
-            member.join(Brisk.INPUT);
+            member.join(FastHeartbeatBroker.INPUT);
             member.over(toSecond).beat();
-            describe(toSecond, "of-two-proxies");
-            describe(toFirst, "of-two-proxies");
+            toSecond.describeGroup("of-two-proxies");
+            toFirst.describeGroup("of-two-proxies");
 
             assertThat(List.of(id(first, "requires"), id(first, "get"), id(second, "requires"), id(second, "get")))
                     .containsOnly(id(first, "requires"));
@@ -250,16 +248,5 @@ class CurrentTopologyIT {
                             .all()
                             .get(10, TimeUnit.SECONDS));
         }
-    }
-
-    private static DescribedGroup describe(RawClient client, String group) throws Exception {
-        return client.call(
-                        new StreamsGroupDescribeRequestData()
-                                .setGroupIds(List.of(group))
-                                .setIncludeTopologyDescription(true),
-                        1)
-                .as(StreamsGroupDescribeResponseData.class)
-                .groups()
-                .get(0);
     }
 }

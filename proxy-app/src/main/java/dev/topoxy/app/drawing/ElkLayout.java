@@ -175,7 +175,7 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
         frame.setProperty(LayeredOptions.PADDING, new ElkPadding(FRAME_PADDING));
         frame.setProperty(LayeredOptions.NODE_SIZE_CONSTRAINTS, SizeConstraint.minimumSize());
         frame.setProperty(LayeredOptions.CONTENT_ALIGNMENT, ContentAlignment.centerCenter());
-        // ELK exchanges the two when it lays out from top to bottom.
+        // ELK swaps the two when it lays out from top to bottom.
         frame.setProperty(LayeredOptions.NODE_SIZE_MINIMUM, new KVector(FRAME_HEIGHT, FRAME_WIDTH));
         return frame;
     }

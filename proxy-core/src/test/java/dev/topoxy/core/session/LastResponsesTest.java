@@ -16,6 +16,8 @@ import dev.topoxy.core.support.TestFilter;
 import dev.topoxy.core.support.TestProxy;
 import dev.topoxy.core.support.TlsFixture;
 import dev.topoxy.core.support.Wire;
+import java.io.EOFException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -86,7 +88,7 @@ class LastResponsesTest {
                 assertThat(Frames.correlationId(next.get())).isEqualTo((int) count);
                 count++;
             }
-        } catch (java.io.EOFException e) {
+        } catch (EOFException e) {
             // The last response is incomplete.
         }
         return count;
@@ -96,17 +98,17 @@ class LastResponsesTest {
     void a_slow_client_receives_all_responses_sent_before_the_broker_reset_the_connection() throws Exception {
         CountDownLatch reset = new CountDownLatch(1);
         try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
-                    Thread answering = new Thread(() -> {
+                    Thread responder = new Thread(() -> {
                         try {
                             respond(c);
                         } catch (Exception e) {
                             // The connection is reset below.
                         }
                     });
-                    answering.start();
+                    responder.start();
                     reset.await();
                     c.reset();
-                    answering.join();
+                    responder.join();
                 });
                 TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE, received);
                 Wire client = proxy.connect()) {
@@ -161,7 +163,7 @@ class LastResponsesTest {
                         for (int id = 2; id < 2000; id++) {
                             client.send(Frames.opaqueRequest(API, 0, id, 1000));
                         }
-                    } catch (java.io.IOException e) {
+                    } catch (IOException e) {
                         // The connection was closed.
                     }
                 });

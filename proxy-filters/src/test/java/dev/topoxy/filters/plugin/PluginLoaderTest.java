@@ -8,6 +8,7 @@ import dev.topoxy.filters.DescribeTopics;
 import dev.topoxy.filters.NativeMode;
 import dev.topoxy.filters.RefreshMode;
 import dev.topoxy.filters.TopologyDescriptionSettings;
+import dev.topoxy.filters.store.MemoryTopologyStore;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.PluginJar;
 import dev.topoxy.filters.testplugins.TestClient;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import org.apache.kafka.common.Uuid;
@@ -28,7 +31,7 @@ class PluginLoaderTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
 
-    private static final String OWN = """
+    private static final String PLUGIN_TEMPLATE = """
             package acme;
             import dev.topoxy.plugin.*;
             import java.util.*;
@@ -87,8 +90,8 @@ class PluginLoaderTest {
         plugins = Files.createDirectory(temporary.resolve("plugins"));
     }
 
-    private static String own(String constructor, String configure, String answer) {
-        return String.format(OWN, "", constructor, configure, answer);
+    private static String pluginSource(String constructor, String configure, String result) {
+        return String.format(PLUGIN_TEMPLATE, "", constructor, configure, result);
     }
 
     private Path jar(String className, String source, String name) throws IOException {
@@ -125,7 +128,7 @@ class PluginLoaderTest {
     private static String response(TopologyDescriptionService service) {
         try {
             return String.valueOf(service.getTopology(TestClient.ALICE, VERSION).join());
-        } catch (java.util.concurrent.CompletionException e) {
+        } catch (CompletionException e) {
             return String.valueOf(e.getCause() == null ? null : e.getCause().getMessage());
         }
     }
@@ -134,7 +137,7 @@ class PluginLoaderTest {
     void a_plugin_with_the_interface_of_the_proxy_is_loaded_and_configured() throws Exception {
         jar(
                 "acme.OwnPlugin",
-                own("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
+                pluginSource("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
                 "own.jar");
         try (var service = create("acme.OwnPlugin")) {
             assertThat(service).isInstanceOf(PluginService.class);
@@ -148,7 +151,7 @@ class PluginLoaderTest {
     void finding_a_plugin_does_not_execute_its_code() throws Exception {
         jar(
                 "acme.OwnPlugin",
-                own("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
+                pluginSource("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
                 "eager.jar");
         PluginLoader.check(settings("acme.OwnPlugin", Optional.of(plugins)));
         assertThat(loadError("acme.OwnPlugin"))
@@ -207,7 +210,7 @@ class PluginLoaderTest {
 
     @Test
     void plugins_can_use_different_versions_of_a_library() throws Exception {
-        String answer = "acme.Library.VERSION + isolated()";
+        String result = "acme.Library.VERSION + isolated()";
         String isolated = """
                 private static String isolated() {
                     try {
@@ -227,10 +230,10 @@ class PluginLoaderTest {
                             "package acme; public class Library { public static final Object VERSION = \"" + version
                                     + "\"; }")
                     .writeTo(directory.resolve("library.jar"));
-            String source = own(isolated, "", answer).replace("OwnPlugin", "OwnPlugin" + version);
+            String source = pluginSource(isolated, "", result).replace("OwnPlugin", "OwnPlugin" + version);
             PluginJar.in(temporary)
                     .with("acme.OwnPlugin" + version, source)
-                    .seeing(library)
+                    .withDependency(library)
                     .writeTo(directory.resolve("plugin.jar"));
         }
         try (var first = create("acme.OwnPlugin1");
@@ -242,7 +245,7 @@ class PluginLoaderTest {
 
     @Test
     void a_plugin_on_the_class_path_is_found() throws Exception {
-        String name = dev.topoxy.filters.store.MemoryTopologyStore.class.getName();
+        String name = MemoryTopologyStore.class.getName();
         try (var service = PluginLoader.load("c", "", settings(name, Optional.empty()), PluginListener.NONE)) {
             assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                     .isTrue();
@@ -278,15 +281,15 @@ class PluginLoaderTest {
 
     @Test
     void an_unusable_constructor_is_reported_with_the_reason() throws Exception {
-        jar("acme.OwnPlugin", own("public OwnPlugin(String url) {}", "", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", pluginSource("public OwnPlugin(String url) {}", "", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("no public constructor without arguments");
         jar(
                 "acme.OwnPlugin",
-                own("public OwnPlugin() { throw new IllegalStateException(\"no disk\"); }", "", "\"\""),
+                pluginSource("public OwnPlugin() { throw new IllegalStateException(\"no disk\"); }", "", "\"\""),
                 "own.jar");
         assertThat(loadError("acme.OwnPlugin"))
                 .contains("failed in its constructor", "IllegalStateException", "no disk");
-        jar("acme.OwnPlugin", String.format(OWN, "abstract", "", "", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", String.format(PLUGIN_TEMPLATE, "abstract", "", "", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("not abstract");
     }
 
@@ -299,7 +302,7 @@ class PluginLoaderTest {
 
     @Test
     void the_error_for_rejected_settings_has_the_message_of_the_plugin() throws Exception {
-        jar("acme.OwnPlugin", own("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""), "own.jar");
+        jar("acme.OwnPlugin", pluginSource("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""), "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("[url]", "IllegalArgumentException", "url\\nis bad");
     }
 
@@ -307,7 +310,7 @@ class PluginLoaderTest {
     void a_class_compiled_for_a_newer_java_version_is_reported() throws Exception {
         Path jar = jar("acme.ReleasedPlugin", RELEASED, "released.jar");
         byte[] bytes;
-        try (var file = new java.util.jar.JarFile(jar.toFile());
+        try (var file = new JarFile(jar.toFile());
                 var in = file.getInputStream(new ZipEntry("acme/ReleasedPlugin.class"))) {
             bytes = in.readAllBytes();
         }
@@ -325,11 +328,11 @@ class PluginLoaderTest {
                 .with("acme.Library", "package acme; public class Library { public static void touch() {} }")
                 .writeTo(temporary.resolve("library.jar"));
         for (String source : new String[] {
-            own("", "acme.Library.touch();", "\"\""), own("static { acme.Library.touch(); }", "", "\"\"")
+            pluginSource("", "acme.Library.touch();", "\"\""), pluginSource("static { acme.Library.touch(); }", "", "\"\"")
         }) {
             PluginJar.in(temporary)
                     .with("acme.OwnPlugin", source)
-                    .seeing(library)
+                    .withDependency(library)
                     .writeTo(plugins.resolve("own.jar"));
             assertThat(loadError("acme.OwnPlugin")).contains("acme/Library", "jar and its libraries");
         }

@@ -1,0 +1,148 @@
+package dev.topoxy.conformance;
+
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaBroker;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.TestPluginJar;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.Awaitility;
+
+/**
+ * A native broker, and the proxy with the same plugin jar in front of an older broker. Both brokers have the same
+ * settings, including an authorizer for clients that log in.
+ */
+final class ConformanceTargets implements AutoCloseable {
+
+    /**
+     * A timeout that is longer than the delay of slow plugins. Clients wait for this time if a plugin never completes.
+     */
+    static final int PLUGIN_TIMEOUT_MS = 6_000;
+
+    private final ConformanceTarget reference;
+    private final ConformanceTarget proxied;
+    private final ProxyProcess proxy;
+
+    private ConformanceTargets(ConformanceTarget reference, ConformanceTarget proxied, ProxyProcess proxy) {
+        this.reference = reference;
+        this.proxied = proxied;
+        this.proxy = proxy;
+    }
+
+    /** Starts both targets. The directory is for the configuration, plugins and log of the proxy. */
+    static ConformanceTargets start(Path directory) throws Exception {
+        CompletableFuture<KafkaCluster> starting = CompletableFuture.supplyAsync(
+                () -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4).withTopologyPlugin()));
+        KafkaCluster older = cluster(ClusterSpec.of(KafkaArtifacts.V4_3));
+        KafkaCluster newer = starting.join();
+        ListenAddresses addresses = ListenAddresses.free();
+        ProxyProcess proxy = ProxyProcess.withConfig(
+                config(directory, older, addresses), addresses.open(), directory.resolve("proxy.log"));
+        ConformanceTarget reference =
+                new ConformanceTarget("native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
+        ConformanceTarget proxied = new ConformanceTarget("proxy", addresses.open(), addresses.secured(), older);
+        for (ConformanceTarget target : List.of(reference, proxied)) {
+            AccessScenarios.grantTopics(target);
+        }
+        return new ConformanceTargets(reference, proxied, proxy);
+    }
+
+    private record ListenAddresses(String open, String secured) {
+
+        static ListenAddresses free() {
+            int port = FreePorts.consecutive(2 * ProxyProcess.PORTS);
+            return new ListenAddresses("127.0.0.1:" + port, "127.0.0.1:" + (port + ProxyProcess.PORTS));
+        }
+    }
+
+    private static KafkaCluster cluster(ClusterSpec spec) {
+        // Without this interval, responses would depend on the time between the steps of a scenario.
+        KafkaCluster cluster = KafkaCluster.start(
+                spec.withSasl(AccessScenarios.users()).withProperty("group.streams.assignment.interval.ms", "0"));
+        cluster.createTopics(2, ConformanceTarget.INPUT);
+        awaitCoordinator(cluster);
+        return cluster;
+    }
+
+    /**
+     * Waits for the coordinators, which are created on first use. The number of groups is sufficient to cover all
+     * partitions.
+     */
+    private static void awaitCoordinator(KafkaCluster cluster) {
+        List<String> groups = IntStream.range(0, 20).mapToObj(i -> "any-" + i).toList();
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+            try (RawClient client = RawClient.connect(cluster.bootstrap(KafkaBroker.INTERNAL))) {
+                client.call(new FindCoordinatorRequestData().setCoordinatorKeys(groups), 4);
+                return client
+                        .call(new DescribeGroupsRequestData().setGroups(groups), 5)
+                        .as(DescribeGroupsResponseData.class)
+                        .groups()
+                        .stream()
+                        .allMatch(group -> group.errorCode() == Errors.NONE.code());
+            }
+        });
+    }
+
+    private static Path config(Path directory, KafkaCluster cluster, ListenAddresses addresses) throws IOException {
+        Path plugins = Files.createDirectories(directory.resolve("plugins"));
+        Files.copy(TestPluginJar.get(), plugins.resolve("test-plugin.jar"), StandardCopyOption.REPLACE_EXISTING);
+        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins)
+                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins);
+        return Files.writeString(directory.resolve("topoxy.yaml"), "clusters:\n" + clusters);
+    }
+
+    /**
+     * Returns the configuration of the proxy. It has many threads for the plugin, because calls of some scenarios
+     * block. It allows changed topologies, which must not affect groups whose topology stays the same.
+     */
+    private static String config(String name, String bootstrap, String listen, Path plugins) {
+        return """
+                  - name: %s
+                    bootstrap.servers: %s
+                    listen: %s
+                    topology.changes: allow
+                    topology.changes.groups: {"c-heartbeat-of-another-topology-*": reject, "c-heartbeat-of-a-later-topology": reject}
+                    topology.description:
+                      %s: %s
+                      plugins.directory: %s
+                      plugin.timeout.ms: %d
+                      plugin.threads: 32
+                """.formatted(
+                        name,
+                        bootstrap,
+                        listen,
+                        TestPluginJar.BROKER_SETTING,
+                        TestPluginJar.CLASS_NAME,
+                        plugins,
+                        PLUGIN_TIMEOUT_MS);
+    }
+
+    ConformanceTarget reference() {
+        return reference;
+    }
+
+    ConformanceTarget proxied() {
+        return proxied;
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+        proxied.cluster().close();
+        reference.cluster().close();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.topoxy.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A CDS archive for one class path, which halves the start time of a broker. The first broker that stops gracefully
+ * writes it. Until then, brokers start without an archive.
+ */
+final class CdsArchive {
+
+    private final Path archive;
+    private final Path fresh;
+
+    private CdsArchive(Path archive, Path fresh) {
+        this.archive = archive;
+        this.fresh = fresh;
+    }
+
+    static CdsArchive of(String name, String classPath) {
+        String key = Integer.toHexString((classPath + System.getProperty("java.vm.version")).hashCode());
+        Path directory = Workspace.target("kafka");
+        Path archive = directory.resolve(name + "-" + key + ".jsa");
+        return new CdsArchive(archive, directory.resolve(name + "-" + key + "." + System.nanoTime() + ".new"));
+    }
+
+    /** Returns the JVM arguments that use the archive, or that write one when the JVM exits. */
+    List<String> jvmArgs() {
+        return Files.exists(archive)
+                ? List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off", "-Xlog:cds+dynamic=off")
+                : List.of("-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    }
+
+    /** Moves the archive that an ended JVM has written to its final path. */
+    Optional<Path> keep() {
+        if (!Files.exists(fresh)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Files.move(fresh, archive, StandardCopyOption.ATOMIC_MOVE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
