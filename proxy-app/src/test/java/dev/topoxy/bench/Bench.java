@@ -29,14 +29,14 @@ final class Bench {
     private final Optional<Path> haproxy = HaProxy.program();
     private final Map<String, Integer> proxyPorts = new LinkedHashMap<>();
     private final int haproxyPort = FreePorts.one();
-    private final Samples samples;
+    private final BenchResults samples;
     private final List<Workload> workloads;
     private final Optional<TlsBed> tls;
     private boolean failed;
 
     private Bench(Options options) {
         this.options = options;
-        this.samples = new Samples(options.run(LocalDate.now(ZoneOffset.UTC)));
+        this.samples = new BenchResults(options.run(LocalDate.now(ZoneOffset.UTC)));
         this.workloads = Workloads.named(options.workloads());
         this.tls = workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsBed(DIRECTORY)) : Optional.empty();
         options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
@@ -103,9 +103,9 @@ final class Bench {
     }
 
     /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
-    private void withRoutes(Workload workload, Bed bed, Consumer<List<Route>> action) {
+    private void withRoutes(Workload workload, Bed bed, Consumer<List<BenchRoute>> action) {
         KafkaBroker broker = bed.cluster().broker();
-        List<Route> routes = new ArrayList<>();
+        List<BenchRoute> routes = new ArrayList<>();
         try {
             if (workload.tls()) {
                 tls.orElseThrow().startRoutes(routes, broker, haproxy);
@@ -114,11 +114,11 @@ final class Bench {
             }
             action.accept(routes);
         } finally {
-            routes.forEach(Route::close);
+            routes.forEach(BenchRoute::close);
         }
     }
 
-    private void startRoutes(List<Route> routes, KafkaBroker broker, Path directory) {
+    private void startRoutes(List<BenchRoute> routes, KafkaBroker broker, Path directory) {
         routes.add(new DirectRoute(broker.address()));
         haproxy.ifPresent(program -> routes.add(
                 HaProxy.start(program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), directory)));
@@ -167,7 +167,7 @@ final class Bench {
         }
     }
 
-    private static void warmUp(Workload workload, Bed bed, Route route) {
+    private static void warmUp(Workload workload, Bed bed, BenchRoute route) {
         route.process().ifPresent(process -> {
             int runs = WarmUp.untilStable(() -> {
                 double before = process.cpuSeconds();
@@ -179,10 +179,10 @@ final class Bench {
     }
 
     /** Measures each route once. Each round starts with another route, so that the order favors none of them. */
-    private void measureRound(Workload workload, Bed bed, List<Route> routes, int round) {
+    private void measureRound(Workload workload, Bed bed, List<BenchRoute> routes, int round) {
         for (int i = 0; i < routes.size(); i++) {
-            Route route = routes.get((round - 1 + i) % routes.size());
-            Map<Metric, Double> results = workload.run(bed, route);
+            BenchRoute route = routes.get((round - 1 + i) % routes.size());
+            Map<BenchMetric, Double> results = workload.run(bed, route);
             results.forEach(
                     (metric, value) -> samples.add(new Sample(workload.name(), route.name(), round, metric, value)));
             print(workload.name() + ", round " + round + ", " + route.name() + ": " + results);

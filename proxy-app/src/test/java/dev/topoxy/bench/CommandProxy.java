@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
  * Another proxy, started by a shell command. The command must replace the shell by {@code exec}, so that the processor
  * time of the proxy can be read.
  */
-final class CommandProxy implements Route {
+final class CommandProxy implements BenchRoute {
 
     /** Number of ports that the proxy may use, starting with its bootstrap port. */
     static final int PORTS = ProxyProcess.PORTS;

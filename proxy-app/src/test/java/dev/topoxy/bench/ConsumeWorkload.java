@@ -30,7 +30,7 @@ record ConsumeWorkload(String name, int recordBytes, int partitions, int idleCon
     }
 
     @Override
-    public Map<Metric, Double> run(Bed bed, Route route) {
+    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
         long records = bed.options().records(recordBytes);
         try (IdleConnections idle = IdleConnections.open(route.bootstrap(), idleConnections, Optional.empty())) {
             Meter meter = Meter.start(route);

@@ -3,7 +3,7 @@ package dev.topoxy.bench;
 import java.util.Optional;
 
 /** The direct connection to the broker, which is the baseline. */
-record DirectRoute(String bootstrap) implements Route {
+record DirectRoute(String bootstrap) implements BenchRoute {
 
     static final String NAME = "direct";
 

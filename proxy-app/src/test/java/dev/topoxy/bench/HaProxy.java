@@ -42,7 +42,7 @@ final class HaProxy {
      *
      * @param pem private key and certificate, if clients use TLS
      */
-    static Route start(Path program, int port, String tcpBroker, Optional<Path> pem, Path directory) {
+    static BenchRoute start(Path program, int port, String tcpBroker, Optional<Path> pem, Path directory) {
         Path config = directory.resolve(pem.isPresent() ? "haproxy-tls.cfg" : "haproxy.cfg");
         try {
             Files.writeString(config, """

@@ -27,10 +27,10 @@ final class HeartbeatsMeasurement implements AutoCloseable {
     private record Subject(String name, ProxyProcess proxy, RawClient client, List<RawMember> members) {}
 
     private final Bed bed;
-    private final Samples samples;
+    private final BenchResults samples;
     private final List<Subject> subjects = new ArrayList<>();
 
-    HeartbeatsMeasurement(Bed bed, Samples samples) {
+    HeartbeatsMeasurement(Bed bed, BenchResults samples) {
         this.bed = bed;
         this.samples = samples;
     }
@@ -83,16 +83,16 @@ final class HeartbeatsMeasurement implements AutoCloseable {
                 int first = sent % subject.members.size();
                 List<RawMember> batch = subject.members.subList(first, first + BATCH);
                 for (RawMember member : batch) {
-                    member.sendBeat();
+                    member.sendHeartbeat();
                 }
                 for (RawMember member : batch) {
-                    if (member.readBeat().errorCode() != 0) {
+                    if (member.readHeartbeat().errorCode() != 0) {
                         throw new IllegalStateException("A heartbeat failed");
                     }
                 }
             }
             double micros = (figures.cpuSeconds() - before) / BEATS * MICROS_PER_SECOND;
-            samples.add(new Sample(Workloads.HEARTBEATS, subject.name, round, Metric.CPU_MICROS, micros));
+            samples.add(new Sample(Workloads.HEARTBEATS, subject.name, round, BenchMetric.CPU_MICROS, micros));
         }
     }
 

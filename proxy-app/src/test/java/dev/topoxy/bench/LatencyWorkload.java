@@ -24,7 +24,7 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
     }
 
     @Override
-    public Map<Metric, Double> run(Bed bed, Route route) {
+    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
         int perConnection = Math.max(1, bed.options().rate() * bed.options().seconds() / connections);
         long interval = 1_000_000_000L * connections / bed.options().rate();
         Paced[] paced = new Paced[connections];
@@ -46,10 +46,10 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
                 System.arraycopy(more, 0, latencies, before, more.length);
             }
             Arrays.sort(latencies);
-            Map<Metric, Double> figures = meter.perTime();
-            figures.put(Metric.P50_MILLIS, quantile(latencies, 0.5));
-            figures.put(Metric.P99_MILLIS, quantile(latencies, 0.99));
-            figures.put(Metric.P999_MILLIS, quantile(latencies, 0.999));
+            Map<BenchMetric, Double> figures = meter.perTime();
+            figures.put(BenchMetric.P50_MILLIS, quantile(latencies, 0.5));
+            figures.put(BenchMetric.P99_MILLIS, quantile(latencies, 0.99));
+            figures.put(BenchMetric.P999_MILLIS, quantile(latencies, 0.999));
             return figures;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -17,7 +17,7 @@ final class Meter {
         this.nanosBefore = System.nanoTime();
     }
 
-    static Meter start(Route route) {
+    static Meter start(BenchRoute route) {
         return new Meter(route.process());
     }
 
@@ -27,28 +27,28 @@ final class Meter {
      * @param throughput throughput in 10^6 bytes per second
      * @param bytes payload bytes since the start
      */
-    Map<Metric, Double> perGigabyte(double throughput, long bytes) {
-        Map<Metric, Double> figures = memory();
-        figures.put(Metric.MEGABYTES_PER_SECOND, throughput);
+    Map<BenchMetric, Double> perGigabyte(double throughput, long bytes) {
+        Map<BenchMetric, Double> figures = memory();
+        figures.put(BenchMetric.MEGABYTES_PER_SECOND, throughput);
         process.ifPresent(
-                figure -> figures.put(Metric.CPU_SECONDS_PER_GB, (figure.cpuSeconds() - cpuBefore) / (bytes / 1e9)));
+                figure -> figures.put(BenchMetric.CPU_SECONDS_PER_GB, (figure.cpuSeconds() - cpuBefore) / (bytes / 1e9)));
         return figures;
     }
 
     /** Returns the share of one core that the process has used since the start. */
-    Map<Metric, Double> perTime() {
-        Map<Metric, Double> figures = memory();
+    Map<BenchMetric, Double> perTime() {
+        Map<BenchMetric, Double> figures = memory();
         double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-        process.ifPresent(figure -> figures.put(Metric.CPU_PERCENT, 100 * (figure.cpuSeconds() - cpuBefore) / seconds));
+        process.ifPresent(figure -> figures.put(BenchMetric.CPU_PERCENT, 100 * (figure.cpuSeconds() - cpuBefore) / seconds));
         return figures;
     }
 
-    private Map<Metric, Double> memory() {
-        Map<Metric, Double> figures = new EnumMap<>(Metric.class);
+    private Map<BenchMetric, Double> memory() {
+        Map<BenchMetric, Double> figures = new EnumMap<>(BenchMetric.class);
         process.ifPresent(figure -> {
-            figures.put(Metric.RSS_MEBIBYTES, figure.rssMebibytes());
-            figures.put(Metric.PRIVATE_MEBIBYTES, figure.privateMebibytes());
-            figures.put(Metric.PEAK_RSS_MEBIBYTES, figure.peakRssMebibytes());
+            figures.put(BenchMetric.RSS_MEBIBYTES, figure.rssMebibytes());
+            figures.put(BenchMetric.PRIVATE_MEBIBYTES, figure.privateMebibytes());
+            figures.put(BenchMetric.PEAK_RSS_MEBIBYTES, figure.peakRssMebibytes());
         });
         return figures;
     }

@@ -27,10 +27,10 @@ final class PageMeasurement {
     private static final String TOPIC = ".drawing .topic";
 
     private final Bed bed;
-    private final Samples samples;
+    private final BenchResults samples;
     private final Path store;
 
-    PageMeasurement(Bed bed, Samples samples) throws IOException {
+    PageMeasurement(Bed bed, BenchResults samples) throws IOException {
         this.bed = bed;
         this.samples = samples;
         store = Files.createTempDirectory(bed.directory(), "page-");
@@ -75,7 +75,7 @@ final class PageMeasurement {
     private Browser browser() throws IOException {
         Browser browser =
                 Browser.start(bed.directory()).orElseThrow(() -> new IllegalStateException("Chromium is missing"));
-        browser.look(1440, 900, false);
+        browser.emulateScreen(1440, 900, false);
         // Chromium keeps a processor busy for more than a second after it has started.
         pause();
         return browser;
@@ -140,6 +140,6 @@ final class PageMeasurement {
                         + " ? requestAnimationFrame(() => done(performance.now() - since)) : requestAnimationFrame(check);"
                         + "check();})")
                 .doubleValue();
-        samples.add(new Sample(Workloads.PAGE, subject, round, Metric.READY_MILLIS, millis));
+        samples.add(new Sample(Workloads.PAGE, subject, round, BenchMetric.READY_MILLIS, millis));
     }
 }

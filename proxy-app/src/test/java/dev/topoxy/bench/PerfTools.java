@@ -25,7 +25,7 @@ final class PerfTools {
     private PerfTools() {}
 
     /** Produces records with acks=1 in batches of 64 KiB. Returns the throughput in 10^6 bytes per second. */
-    static double produce(Bed bed, Route route, String topic, int recordBytes, long records) {
+    static double produce(Bed bed, BenchRoute route, String topic, int recordBytes, long records) {
         List<String> args = new ArrayList<>(List.of(
                 "--topic",
                 topic,
@@ -56,7 +56,7 @@ final class PerfTools {
      * Reads a topic from the beginning. Returns the throughput in 10^6 bytes per second, without the time for joining
      * the group.
      */
-    static double consume(Bed bed, Route route, String topic, long records) {
+    static double consume(Bed bed, BenchRoute route, String topic, long records) {
         List<String> args = new ArrayList<>(List.of(
                 "--bootstrap-server",
                 route.bootstrap(),

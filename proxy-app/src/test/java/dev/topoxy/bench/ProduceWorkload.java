@@ -9,7 +9,7 @@ record ProduceWorkload(String name, int recordBytes, int partitions, boolean tls
     public void prepare(Bed bed) {}
 
     @Override
-    public Map<Metric, Double> run(Bed bed, Route route) {
+    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
         String topic = "bench-" + name + "-" + System.nanoTime();
         bed.cluster().createTopics(partitions, topic);
         try {

@@ -11,10 +11,10 @@ final class Report {
 
     static final String CSV = "latest.csv";
 
-    private final Samples samples;
+    private final BenchResults samples;
     private final List<String> facts;
 
-    Report(Samples samples, List<String> facts) {
+    Report(BenchResults samples, List<String> facts) {
         this.samples = samples;
         this.facts = facts;
     }
@@ -37,14 +37,14 @@ final class Report {
     }
 
     private void table(StringBuilder text, String workload) {
-        List<Metric> metrics = samples.metrics(workload);
+        List<BenchMetric> metrics = samples.metrics(workload);
         text.append("\n## ").append(workload).append("\n\n");
         text.append(samples.run(workload)).append("\n\n| |");
         metrics.forEach(metric -> text.append(' ').append(metric.label).append(" |"));
         text.append("\n|---|").append("---:|".repeat(metrics.size())).append('\n');
         for (String subject : samples.subjects(workload)) {
             text.append("| ").append(subject).append(" |");
-            for (Metric metric : metrics) {
+            for (BenchMetric metric : metrics) {
                 text.append(' ')
                         .append(samples.spread(workload, subject, metric)
                                 .map(spread -> spread(spread, metric.decimals))
@@ -59,7 +59,7 @@ final class Report {
         StringBuilder lines = new StringBuilder();
         for (String subject : samples.subjects(workload)) {
             for (String other : bases(workload, subject)) {
-                for (Metric metric : samples.metrics(workload)) {
+                for (BenchMetric metric : samples.metrics(workload)) {
                     samples.ratio(workload, subject, other, metric)
                             .ifPresent(ratio -> lines.append(
                                     format("| %s / %s | %s | %s |%n", subject, other, metric.label, spread(ratio, 2))));
@@ -89,7 +89,7 @@ final class Report {
                 .toList();
     }
 
-    private static String spread(Samples.Spread spread, int decimals) {
+    private static String spread(BenchResults.Spread spread, int decimals) {
         return number(spread.median(), decimals) + " (" + number(spread.min(), decimals) + "-"
                 + number(spread.max(), decimals) + ")";
     }

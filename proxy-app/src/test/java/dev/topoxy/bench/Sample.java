@@ -5,4 +5,4 @@ package dev.topoxy.bench;
  *
  * @param round number of the round; 0 is the warm-up round
  */
-record Sample(String workload, String subject, int round, Metric metric, double value) {}
+record Sample(String workload, String subject, int round, BenchMetric metric, double value) {}

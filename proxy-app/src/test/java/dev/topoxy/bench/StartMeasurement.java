@@ -26,9 +26,9 @@ final class StartMeasurement {
     private static final long SETTLE_NANOS = 2_000_000_000L;
 
     private final Bed bed;
-    private final Samples samples;
+    private final BenchResults samples;
 
-    StartMeasurement(Bed bed, Samples samples) {
+    StartMeasurement(Bed bed, BenchResults samples) {
         this.bed = bed;
         this.samples = samples;
     }
@@ -56,7 +56,7 @@ final class StartMeasurement {
             for (int i = 0; i < STARTS_PER_ROUND; i++) {
                 empty = Math.min(empty, emptyMain(jdk));
             }
-            samples.add(new Sample(Workloads.START, "empty main, " + java, round, Metric.START_MILLIS, empty));
+            samples.add(new Sample(Workloads.START, "empty main, " + java, round, BenchMetric.START_MILLIS, empty));
             for (String profile : TopoxyRoute.PROFILES) {
                 String subject = "Topoxy " + profile + ", " + java;
                 measure(jdk, profile)
@@ -65,19 +65,19 @@ final class StartMeasurement {
         }
     }
 
-    private Map<Metric, Double> measure(Path jdk, String profile) {
-        Map<Metric, Double> results = new EnumMap<>(Metric.class);
+    private Map<BenchMetric, Double> measure(Path jdk, String profile) {
+        Map<BenchMetric, Double> results = new EnumMap<>(BenchMetric.class);
         for (int i = 1; i <= STARTS_PER_ROUND; i++) {
             String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
             long start = System.nanoTime();
             try (ChildJvm jvm = launch(jdk, profile, listen)) {
                 awaitResponse(listen, jvm);
-                results.merge(Metric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
+                results.merge(BenchMetric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
                 if (i == STARTS_PER_ROUND) {
                     LockSupport.parkNanos(SETTLE_NANOS);
                     ProcessFigures process = new ProcessFigures(jvm.pid());
-                    results.put(Metric.RSS_MEBIBYTES, process.rssMebibytes());
-                    results.put(Metric.PRIVATE_MEBIBYTES, process.privateMebibytes());
+                    results.put(BenchMetric.RSS_MEBIBYTES, process.rssMebibytes());
+                    results.put(BenchMetric.PRIVATE_MEBIBYTES, process.privateMebibytes());
                 }
             }
         }

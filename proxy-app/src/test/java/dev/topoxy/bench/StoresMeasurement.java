@@ -30,10 +30,10 @@ final class StoresMeasurement {
     private static final Pattern USED = Pattern.compile("generation .*used (\\d+)K");
 
     private final Bed bed;
-    private final Samples samples;
+    private final BenchResults samples;
     private final Map<String, Map<String, String>> stores = new LinkedHashMap<>();
 
-    StoresMeasurement(Bed bed, Samples samples) {
+    StoresMeasurement(Bed bed, BenchResults samples) {
         this.bed = bed;
         this.samples = samples;
     }
@@ -90,15 +90,15 @@ final class StoresMeasurement {
                 if (plugin.equals("kafka")) {
                     awaitRead(log, jvm);
                 }
-                add(subject, round, Metric.READY_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI);
-                add(subject, round, Metric.HEAP_MEBIBYTES, heapMebibytes(jvm.pid()));
-                add(subject, round, Metric.RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).rssMebibytes());
-                add(subject, round, Metric.PEAK_RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).peakRssMebibytes());
+                add(subject, round, BenchMetric.READY_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI);
+                add(subject, round, BenchMetric.HEAP_MEBIBYTES, heapMebibytes(jvm.pid()));
+                add(subject, round, BenchMetric.RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).rssMebibytes());
+                add(subject, round, BenchMetric.PEAK_RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).peakRssMebibytes());
             }
         }
     }
 
-    private void add(String subject, int round, Metric metric, double value) {
+    private void add(String subject, int round, BenchMetric metric, double value) {
         samples.add(new Sample(Workloads.STORES, subject, round, metric, value));
     }
 

@@ -55,14 +55,14 @@ final class TlsBed {
     }
 
     /** Starts the proxies, and adds each route when it is ready. */
-    void startRoutes(List<Route> routes, KafkaBroker broker, Optional<Path> haproxy) {
+    void startRoutes(List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy) {
         routes.add(secured(new DirectRoute(broker.address(DIRECT_LISTENER))));
         haproxy.ifPresent(program -> routes.add(secured(HaProxy.start(
                 program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.of(key.pem()), directory))));
         routes.add(secured(topoxy(broker.address())));
     }
 
-    private Route topoxy(String broker) {
+    private BenchRoute topoxy(String broker) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         try {
             Path config = Files.writeString(directory.resolve("topoxy-tls.yaml"), """
@@ -80,7 +80,7 @@ final class TlsBed {
         }
     }
 
-    private Route secured(Route route) {
+    private BenchRoute secured(BenchRoute route) {
         return new Secured(
                 route,
                 Map.of(
@@ -94,7 +94,7 @@ final class TlsBed {
                         SelfSigned.PASSWORD));
     }
 
-    private record Secured(Route route, Map<String, String> clientProperties) implements Route {
+    private record Secured(BenchRoute route, Map<String, String> clientProperties) implements BenchRoute {
         @Override
         public String name() {
             return route.name();

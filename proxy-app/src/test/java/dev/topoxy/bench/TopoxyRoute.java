@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The Topoxy distribution with default settings and the given {@code --profile}. */
-record TopoxyRoute(String profile, ProxyProcess proxy) implements Route {
+record TopoxyRoute(String profile, ProxyProcess proxy) implements BenchRoute {
 
     static final String DEFAULT_PROFILE = "gateway";
     static final List<String> PROFILES = List.of(DEFAULT_PROFILE, "sidecar");

@@ -21,5 +21,5 @@ interface Workload {
     void prepare(Bed bed);
 
     /** Runs the workload once and returns the results. */
-    Map<Metric, Double> run(Bed bed, Route route);
+    Map<BenchMetric, Double> run(Bed bed, BenchRoute route);
 }

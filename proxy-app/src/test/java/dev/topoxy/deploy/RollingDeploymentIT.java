@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingDeploymentIT {
 
     private static final Duration LONG = Duration.ofMinutes(30);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -138,7 +138,7 @@ class RollingDeploymentIT {
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             for (String group : List.of("visible-waiting", "visible-rejected")) {
                 RawMember old = RawMember.older(client, group, "old");
-                Awaitility.await().atMost(PATIENCE).until(() -> {
+                Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> {
                     client.call(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)), 6);
                     return old.join("visible-orders").errorCode() == 0;
                 });
@@ -148,7 +148,7 @@ class RollingDeploymentIT {
             HttpClient http = HttpClient.newHttpClient();
             HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
                     .build();
-            Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+            Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
                 assertThat(http.send(metrics, BodyHandlers.ofString()).body())
                         .containsPattern("topoxy_deployments\\{.*state=\"waiting\".*} 1");
                 assertThat(proxy.jvm().log())

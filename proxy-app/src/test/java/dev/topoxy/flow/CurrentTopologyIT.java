@@ -92,11 +92,11 @@ class CurrentTopologyIT {
                 assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             }
             RawMember throughProxy = recreated.over(client);
-            boolean requestedImmediately = throughProxy.beat().topologyDescriptionRequired();
+            boolean requestedImmediately = throughProxy.heartbeat().topologyDescriptionRequired();
             DescribedGroup described = client.describeGroup(group);
 
             assertThat(described.topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            assertThat(requestedImmediately || throughProxy.beat().topologyDescriptionRequired())
+            assertThat(requestedImmediately || throughProxy.heartbeat().topologyDescriptionRequired())
                     .isTrue();
             assertThat(throughProxy.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
             DescribedGroup after = client.describeGroup(group);
@@ -198,14 +198,14 @@ class CurrentTopologyIT {
         String group = "classic-for-a-while";
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawMember old = RawMember.of(client, group, "old");
-            old.join(Brisk.INPUT);
-            assertThat(old.push(Brisk.INPUT).errorCode()).isZero();
+            old.join(FastHeartbeatBroker.INPUT);
+            assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
             old.leave();
             try (KafkaConsumer<String, String> classic = new KafkaConsumer<>(
                     Map.of("bootstrap.servers", cluster.bootstrap(), "group.id", group, "group.protocol", "classic"),
                     new StringDeserializer(),
                     new StringDeserializer())) {
-                classic.subscribe(List.of(Brisk.INPUT));
+                classic.subscribe(List.of(FastHeartbeatBroker.INPUT));
                 Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
                     classic.poll(Duration.ofMillis(100));
                     return !classic.assignment().isEmpty();
@@ -213,8 +213,8 @@ class CurrentTopologyIT {
             }
 
             RawMember returned = RawMember.of(client, group, "returned");
-            assertThat(returned.join(Brisk.INPUT).errorCode()).isZero();
-            assertThat(describe(client, group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+            assertThat(returned.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+            assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }
 
@@ -226,7 +226,7 @@ class CurrentTopologyIT {
                 RawClient toSecond = RawClient.connect(second.bootstrap())) {
             RawMember member = RawMember.of(toFirst, "of-two-proxies", "member");
             member.join(FastHeartbeatBroker.INPUT);
-            member.over(toSecond).beat();
+            member.over(toSecond).heartbeat();
             toSecond.describeGroup("of-two-proxies");
             toFirst.describeGroup("of-two-proxies");
 

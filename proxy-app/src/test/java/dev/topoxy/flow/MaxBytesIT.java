@@ -75,7 +75,7 @@ class MaxBytesIT {
             assertRejected(large.push(ofBytes(400_000)), 400_000);
 
             assertThat(requestedFirst).isTrue();
-            assertThat(large.beat().topologyDescriptionRequired()).isFalse();
+            assertThat(large.heartbeat().topologyDescriptionRequired()).isFalse();
             assertThat(small.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired()).isTrue();
             assertThat(RawMember.of(client, "too-large", "second")
                             .join(FastHeartbeatBroker.INPUT)
@@ -98,8 +98,8 @@ class MaxBytesIT {
 
             assertRejected(rejection, NINETY_MEGABYTES);
             assertThat(proxy.jvm().rssKb() - before).isLessThan(FEW_MEGABYTES_IN_KB);
-            assertThat(member.beat().errorCode()).isZero();
-            assertThat(member.beat().topologyDescriptionRequired()).isFalse();
+            assertThat(member.heartbeat().errorCode()).isZero();
+            assertThat(member.heartbeat().topologyDescriptionRequired()).isFalse();
         }
     }
 

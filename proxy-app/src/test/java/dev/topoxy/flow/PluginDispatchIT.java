@@ -50,19 +50,19 @@ class PluginDispatchIT {
         try (RawClient client = RawClient.connect(proxy.bootstrap());
                 Admin admin = cluster.admin()) {
             RawMember member = settled(RawMember.of(client, group, "member"));
-            int epoch = member.beat().memberEpoch();
+            int epoch = member.heartbeat().memberEpoch();
             long start = System.nanoTime();
 
             member.sendPush(RawMember.describing(FastHeartbeatBroker.INPUT));
             for (int i = 0; i < HEARTBEAT_COUNT; i++) {
-                member.sendBeat();
+                member.sendHeartbeat();
                 assertThat(members(admin, group)).containsExactly("member");
                 pause(start, i + 1);
             }
             StreamsGroupTopologyDescriptionUpdateResponseData pushed = member.readPush();
             List<StreamsGroupHeartbeatResponseData> heartbeats = new ArrayList<>();
             for (int i = 0; i < HEARTBEAT_COUNT; i++) {
-                heartbeats.add(member.readBeat());
+                heartbeats.add(member.readHeartbeat());
             }
 
             assertThat(pushed.errorCode()).isZero();
@@ -103,7 +103,7 @@ class PluginDispatchIT {
 
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
-                    .until(() -> !second.beat().topologyDescriptionRequired());
+                    .until(() -> !second.heartbeat().topologyDescriptionRequired());
             assertThat(proxy.record("set", group)).hasSize(1);
         }
     }
@@ -121,9 +121,9 @@ class PluginDispatchIT {
     /** Joins the group and waits until its epoch no longer changes. */
     private static RawMember settled(RawMember member) throws Exception {
         int epoch = member.join(FastHeartbeatBroker.INPUT).memberEpoch();
-        for (int next = member.beat().memberEpoch();
+        for (int next = member.heartbeat().memberEpoch();
                 next != epoch;
-                next = member.beat().memberEpoch()) {
+                next = member.heartbeat().memberEpoch()) {
             epoch = next;
         }
         return member;

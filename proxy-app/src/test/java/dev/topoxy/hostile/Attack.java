@@ -20,7 +20,7 @@ public interface Attack {
                 new LargeDescriptions(),
                 new CostlyRequests(),
                 new DescribeAll(),
-                new Drawings(),
+                new DrawingFlood(),
                 new LongNames(),
                 new ManyMetrics(),
                 new HalfRequests(),

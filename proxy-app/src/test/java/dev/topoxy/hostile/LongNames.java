@@ -35,9 +35,9 @@ final class LongNames implements Attack {
                 }
             });
             eachMember.accept(member -> member.client().send(member.joinRequest("source"), 1));
-            eachMember.accept(member -> round.count(member.readBeat().errorCode()));
+            eachMember.accept(member -> round.count(member.readHeartbeat().errorCode()));
             eachMember.accept(member -> member.client().send(member.leaveRequest(), 1));
-            eachMember.accept(RawMember::readBeat);
+            eachMember.accept(RawMember::readHeartbeat);
         }
     }
 

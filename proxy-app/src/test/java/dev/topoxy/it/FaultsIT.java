@@ -39,10 +39,10 @@ class FaultsIT {
 
     private static final int BATCH = 100;
     private static final Duration SOON = Duration.ofSeconds(2);
-    private static final FaultyLink.Passage CLEAR = new FaultyLink.Clear();
+    private static final FaultyLink.Mode CLEAR = new FaultyLink.Clear();
 
     private static final KafkaCluster cluster = ThreeBrokers.cluster();
-    private static FaultyStage stage;
+    private static FaultyNetwork network;
 
     /** Kinds of network failures. */
     enum Fault {
@@ -108,8 +108,8 @@ class FaultsIT {
 
         abstract void strike(List<FaultyLink> links) throws IOException;
 
-        private static void during(List<FaultyLink> links, FaultyLink.Passage passage) {
-            links.forEach(link -> link.set(passage));
+        private static void during(List<FaultyLink> links, FaultyLink.Mode mode) {
+            links.forEach(link -> link.set(mode));
             waitDuringFault();
         }
 
@@ -120,19 +120,19 @@ class FaultsIT {
 
     @BeforeAll
     static void begin() throws Exception {
-        stage = new FaultyStage(cluster);
+        network = new FaultyNetwork(cluster);
     }
 
     @AfterEach
     void assertNothingLeft() {
-        stage.toBrokers().forEach(link -> link.set(CLEAR));
-        stage.toProxy().forEach(link -> link.set(CLEAR));
-        stage.awaitNothingLeft();
+        network.toBrokers().forEach(link -> link.set(CLEAR));
+        network.toProxy().forEach(link -> link.set(CLEAR));
+        network.awaitNothingLeft();
     }
 
     @AfterAll
     static void end() throws IOException {
-        stage.close();
+        network.close();
     }
 
     static Stream<Arguments> faultsOnBothSides() {
@@ -146,10 +146,10 @@ class FaultsIT {
             throws Exception {
         String topic = "faults-" + fault + "-" + beforeBrokers;
         cluster.createTopics(1, topic);
-        List<FaultyLink> links = beforeBrokers ? stage.toBrokers() : stage.toProxy();
-        List<NumberedReader> group = NumberedReader.group(stage.bootstrap(), topic, 1);
-        try (NumberedProducer producer = NumberedProducer.idempotent(stage.bootstrap(), topic, 1);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", stage.bootstrap()))) {
+        List<FaultyLink> links = beforeBrokers ? network.toBrokers() : network.toProxy();
+        List<NumberedReader> group = NumberedReader.group(network.bootstrap(), topic, 1);
+        try (NumberedProducer producer = NumberedProducer.idempotent(network.bootstrap(), topic, 1);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", network.bootstrap()))) {
             producer.awaitProgress(BATCH);
             fault.strike(links);
             links.forEach(link -> link.set(CLEAR));
@@ -157,7 +157,7 @@ class FaultsIT {
             int written = producer.stop();
 
             group.get(0).awaitAll(1, written);
-            assertThat(NumberedReader.read(stage.bootstrap(), topic, 0))
+            assertThat(NumberedReader.read(network.bootstrap(), topic, 0))
                     .isEqualTo(IntStream.range(0, written).boxed().toList());
             assertThat(admin.listTopics().names().get(60, TimeUnit.SECONDS)).contains(topic);
         } finally {
@@ -167,23 +167,23 @@ class FaultsIT {
 
     @Test
     void a_reset_by_the_broker_immediately_closes_the_client_connection() throws Exception {
-        try (RawClient client = RawClient.connect(stage.firstBroker())) {
+        try (RawClient client = RawClient.connect(network.firstBroker())) {
             client.apiVersions(4);
             client.socket().setSoTimeout((int) SOON.toMillis());
-            stage.toBrokers().forEach(FaultyLink::reset);
+            network.toBrokers().forEach(FaultyLink::reset);
             assertThat(client.isClosedByPeer()).isTrue();
         }
-        try (RawClient again = RawClient.connect(stage.firstBroker())) {
+        try (RawClient again = RawClient.connect(network.firstBroker())) {
             again.apiVersions(4);
         }
     }
 
     @Test
     void a_half_close_by_the_broker_immediately_closes_the_client_connection() throws Exception {
-        try (RawClient client = RawClient.connect(stage.firstBroker())) {
+        try (RawClient client = RawClient.connect(network.firstBroker())) {
             client.apiVersions(4);
             client.socket().setSoTimeout((int) SOON.toMillis());
-            for (FaultyLink link : stage.toBrokers()) {
+            for (FaultyLink link : network.toBrokers()) {
                 link.halfCloseToClient();
             }
             assertThat(client.isClosedByPeer()).isTrue();
@@ -193,22 +193,22 @@ class FaultsIT {
     @Test
     void a_reset_in_the_middle_of_a_request_ends_the_session_and_the_broker_connection() throws Exception {
         byte[] request = RawClient.frame(new ApiVersionsRequestData(), (short) 0, 1, "cut");
-        try (RawClient client = RawClient.connect(stage.firstBroker())) {
+        try (RawClient client = RawClient.connect(network.firstBroker())) {
             client.apiVersions(4);
             client.sendBytes(Arrays.copyOf(request, request.length / 2));
-            Awaitility.await().until(() -> stage.sessions() == 1);
-            stage.toProxy().forEach(FaultyLink::reset);
-            Awaitility.await().atMost(SOON).until(() -> stage.sessions() == 0);
+            Awaitility.await().until(() -> network.sessions() == 1);
+            network.toProxy().forEach(FaultyLink::reset);
+            Awaitility.await().atMost(SOON).until(() -> network.sessions() == 0);
             Awaitility.await()
                     .atMost(SOON)
-                    .until(() -> stage.toBrokers().stream().allMatch(link -> link.connections() == 0));
+                    .until(() -> network.toBrokers().stream().allMatch(link -> link.connections() == 0));
         }
     }
 
     @Test
     void a_half_closed_client_receives_its_pending_responses() throws Exception {
-        stage.toBrokers().forEach(link -> link.setToClient(new FaultyLink.Delayed(Duration.ofMillis(300))));
-        try (RawClient client = RawClient.connect(stage.firstBroker())) {
+        network.toBrokers().forEach(link -> link.setToClient(new FaultyLink.Delayed(Duration.ofMillis(300))));
+        try (RawClient client = RawClient.connect(network.firstBroker())) {
             client.send(new ApiVersionsRequestData(), 0);
             client.shutdownOutput();
             assertThat(client.read().version()).isZero();
@@ -226,21 +226,21 @@ class FaultsIT {
                 .filter(i -> ThreeBrokers.IDS[i] == leader)
                 .findFirst()
                 .orElseThrow();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", stage.bootstrap()))) {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", network.bootstrap()))) {
             // The proxy learns from this response which broker belongs to which port.
             admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
         }
-        try (RawClient client = RawClient.connect(stage.toProxy().get(1 + index).address())) {
+        try (RawClient client = RawClient.connect(network.toProxy().get(1 + index).address())) {
             client.apiVersions(4);
-            stage.toProxy().forEach(link -> link.setToClient(new FaultyLink.Trickling(Duration.ofMillis(1))));
-            client.sendWithoutAnswer(fetch(topic), 12);
-            Awaitility.await().until(() -> FaultyStage.bufferBytes() > 0);
+            network.toProxy().forEach(link -> link.setToClient(new FaultyLink.Trickling(Duration.ofMillis(1))));
+            client.sendWithoutResponse(fetch(topic), 12);
+            Awaitility.await().until(() -> FaultyNetwork.bufferBytes() > 0);
             Awaitility.await()
                     .during(Duration.ofSeconds(2))
                     .atMost(Duration.ofSeconds(10))
-                    .until(() -> FaultyStage.bufferBytes() < 2 << 20);
-            stage.toProxy().forEach(FaultyLink::reset);
-            Awaitility.await().atMost(SOON).until(() -> stage.sessions() == 0);
+                    .until(() -> FaultyNetwork.bufferBytes() < 2 << 20);
+            network.toProxy().forEach(FaultyLink::reset);
+            Awaitility.await().atMost(SOON).until(() -> network.sessions() == 0);
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The keyboard focus, and all views in both themes on small and large screens. */
 abstract class AccessibilityCases extends PageCases {
 
-    AccessibilityCases(Browser browser, Shop shop) {
+    AccessibilityCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 
@@ -65,7 +65,7 @@ abstract class AccessibilityCases extends PageCases {
                 "topology", application("shop", "?node=t%3Apayments"),
                 "members", application("shop", "/members"),
                 "versions", application("shop", "/versions"),
-                "lineage", Shop.CLUSTER + "/lineage");
+                "lineage", RunningShop.CLUSTER + "/lineage");
         for (Map.Entry<String, String> view : views.entrySet()) {
             open(view.getValue());
             browser.await("document.querySelector('.skeleton') === null");
@@ -73,7 +73,7 @@ abstract class AccessibilityCases extends PageCases {
             for (boolean phone : new boolean[] {false, true}) {
                 for (boolean dark : new boolean[] {false, true}) {
                     int width = phone ? 390 : 1440;
-                    browser.look(width, 900, dark);
+                    browser.emulateScreen(width, 900, dark);
                     browser.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
                     check(view.getKey(), width, dark, phone == dark);
                 }

@@ -19,7 +19,7 @@ abstract class ConnectionCases extends PageCases {
 
     private final Path directory;
 
-    ConnectionCases(Browser browser, Shop shop, Path directory) {
+    ConnectionCases(Browser browser, RunningShop shop, Path directory) {
         super(browser, shop);
         this.directory = directory;
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The details of a selected node. */
 abstract class DetailsCases extends PageCases {
 
-    DetailsCases(Browser browser, Shop shop) {
+    DetailsCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 

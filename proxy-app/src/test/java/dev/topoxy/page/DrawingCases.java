@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** The drawing of a topology. */
 abstract class DrawingCases extends PageCases {
 
-    DrawingCases(Browser browser, Shop shop) {
+    DrawingCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 
@@ -54,7 +54,7 @@ abstract class DrawingCases extends PageCases {
         awaitCount(4, ".frame-title .title");
         browser.evaluate("window.style = selector => getComputedStyle(document.querySelector(selector));0");
         for (boolean dark : new boolean[] {false, true}) {
-            browser.look(1440, 900, dark);
+            browser.emulateScreen(1440, 900, dark);
             assertThat(browser.evaluate("parseFloat(style('.frame-title .title').strokeWidth) / 2")
                             .doubleValue())
                     .isGreaterThanOrEqualTo(4);

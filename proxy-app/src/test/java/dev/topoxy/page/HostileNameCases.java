@@ -17,11 +17,11 @@ abstract class HostileNameCases extends PageCases {
     private static final String MARKUP = "<img src=x onerror=\"window.pwned=1\">";
     private static final String RIGHT_TO_LEFT = "\u202egnp.exe \u05e9\u05dc\u05d5\u05dd \ud83d\ude00";
 
-    HostileNameCases(Browser browser, Shop shop) {
+    HostileNameCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 
-    static void startApplication(Shop shop) {
+    static void startApplication(RunningShop shop) {
         shop.start(MARKUP, MARKUP + RIGHT_TO_LEFT, hostileTopology(), Map.of());
     }
 

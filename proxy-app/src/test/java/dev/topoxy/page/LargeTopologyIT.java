@@ -41,7 +41,7 @@ class LargeTopologyIT {
         Optional<Browser> started = Browser.start(directory);
         Assumptions.assumeTrue(started.isPresent(), "no Chromium on this machine");
         browser = started.get();
-        browser.look(1440, 900, false);
+        browser.emulateScreen(1440, 900, false);
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         admin = "127.0.0.1:" + FreePorts.one();
         String config = """

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 /** The lineage of a cluster. */
 abstract class LineageCases extends PageCases {
 
-    LineageCases(Browser browser, Shop shop) {
+    LineageCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 
     @Test
     void the_lineage_connects_applications_by_their_topics() {
-        open(Shop.CLUSTER + "/lineage");
+        open(RunningShop.CLUSTER + "/lineage");
         awaitCount(4, ".drawing .application");
         browser.evaluate("document.querySelector('.drawing [data-id=\"a:shop\"]')"
                 + ".dispatchEvent(new MouseEvent('click', {bubbles: true}))");
@@ -32,7 +32,7 @@ abstract class LineageCases extends PageCases {
         browser.evaluate("window.fetch = (send => (path, options) => path.includes('/events')"
                 + " ? Promise.resolve(new Response('data: {\"applications\": []}\\n\\n'))"
                 + " : send(path, options))(window.fetch);0");
-        browser.evaluate("location.hash = '#/" + Shop.CLUSTER + "/lineage'");
+        browser.evaluate("location.hash = '#/" + RunningShop.CLUSTER + "/lineage'");
         awaitCount(4, ".drawing .application");
         assertThat(count(".drawing .application .mark")).isZero();
         assertQuiet();
@@ -47,7 +47,7 @@ abstract class LineageCases extends PageCases {
                 + " window.fetch = (send => (path, options) => path.endsWith('/drawing')"
                 + " && (window.updates++, window.failures > 0) && window.failures--"
                 + " ? Promise.reject(new Error('offline')) : send(path, options))(window.fetch);0");
-        browser.evaluate("location.hash = '#/" + Shop.CLUSTER + "/lineage'");
+        browser.evaluate("location.hash = '#/" + RunningShop.CLUSTER + "/lineage'");
         awaitCount(4, ".drawing .application");
         browser.click("[aria-label=\"Zoom in\"]");
         String place = "document.querySelector('.canvas > g').getAttribute('transform')";

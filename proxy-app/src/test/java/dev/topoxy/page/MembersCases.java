@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The members of an application. */
 abstract class MembersCases extends PageCases {
 
-    MembersCases(Browser browser, Shop shop) {
+    MembersCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 
@@ -27,7 +27,7 @@ abstract class MembersCases extends PageCases {
         open(application("shop", "?node=t%3Apayments"));
         browser.await("document.querySelector('.partitions a')");
         // All threads are below the visible part of such a low window.
-        browser.look(1440, 180, false);
+        browser.emulateScreen(1440, 180, false);
         browser.evaluate("document.querySelector('.partitions a').click()");
         browser.await("document.querySelector('.instances .selected')");
         browser.await(

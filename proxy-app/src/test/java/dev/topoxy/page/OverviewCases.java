@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The overview of all applications, and the search. */
 abstract class OverviewCases extends PageCases {
 
-    OverviewCases(Browser browser, Shop shop) {
+    OverviewCases(Browser browser, RunningShop shop) {
         super(browser, shop);
     }
 

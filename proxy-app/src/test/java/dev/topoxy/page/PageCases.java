@@ -16,16 +16,16 @@ abstract class PageCases {
     static final Path PICTURES = Path.of("target", "page");
 
     final Browser browser;
-    final Shop shop;
+    final RunningShop shop;
 
-    PageCases(Browser browser, Shop shop) {
+    PageCases(Browser browser, RunningShop shop) {
         this.browser = browser;
         this.shop = shop;
     }
 
     @BeforeEach
     void resetWindow() {
-        browser.look(1440, 900, false);
+        browser.emulateScreen(1440, 900, false);
     }
 
     void open(String place) {
@@ -35,7 +35,7 @@ abstract class PageCases {
     }
 
     static String application(String name, String tab) {
-        return Shop.CLUSTER + "/applications/"
+        return RunningShop.CLUSTER + "/applications/"
                 + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20") + tab;
     }
 

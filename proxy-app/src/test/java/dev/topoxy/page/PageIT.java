@@ -23,7 +23,7 @@ class PageIT {
     static Path directory;
 
     private static Browser browser;
-    private static Shop shop;
+    private static RunningShop shop;
     private static StreamsApp invoices;
 
     @BeforeAll
@@ -31,7 +31,7 @@ class PageIT {
         Optional<Browser> started = Browser.start(directory);
         Assumptions.assumeTrue(started.isPresent(), "no Chromium on this machine");
         browser = started.get();
-        shop = Shop.open(SharedBrokers.of(KafkaArtifacts.V4_3), directory, 8);
+        shop = RunningShop.open(SharedBrokers.of(KafkaArtifacts.V4_3), directory, 8);
         shop.startShop(0, false);
         shop.startShop(1, false);
         invoices = shop.start("invoices", "invoices-0", ShopTopologies.copy("enriched-orders", "invoices"), Map.of());

@@ -33,14 +33,14 @@ final class Screenshots {
         boolean keep = List.of(args).contains("--keep");
         Path directory = Files.createTempDirectory("topoxy-screenshots");
         try (KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3);
-                Shop shop = Shop.open(cluster, directory, PAYMENTS_PER_TICK);
+                RunningShop shop = RunningShop.open(cluster, directory, PAYMENTS_PER_TICK);
                 Browser browser = Browser.start(directory)
                         .orElseThrow(() -> new IllegalStateException("Install Chromium to take pictures."))) {
             startApplications(shop);
             System.out.println("The page is at " + shop.page());
             wait(QUIET);
             shop.slowDown(SLOW_PAYMENT_NANOS);
-            browser.look(1280, 800, false);
+            browser.emulateScreen(1280, 800, false);
             browser.open(shop.page());
             Awaitility.await("problem of shop")
                     .atMost(PROBLEM)
@@ -59,7 +59,7 @@ final class Screenshots {
         System.exit(0);
     }
 
-    private static void startApplications(Shop shop) {
+    private static void startApplications(RunningShop shop) {
         for (int instance = 0; instance < 3; instance++) {
             shop.startShop(instance, false);
         }
@@ -88,7 +88,7 @@ final class Screenshots {
             throws IOException {
         Path pictures = Workspace.module().resolveSibling("docs").resolve("images");
         for (boolean dark : new boolean[] {false, true}) {
-            browser.look(1280, 800, dark);
+            browser.emulateScreen(1280, 800, dark);
             browser.open("about:blank");
             browser.open(page + place);
             browser.await("document.querySelector('" + ready + "')");

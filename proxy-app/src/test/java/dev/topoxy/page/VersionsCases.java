@@ -14,7 +14,7 @@ abstract class VersionsCases extends PageCases {
 
     private final StreamsApp invoices;
 
-    VersionsCases(Browser browser, Shop shop, StreamsApp invoices) {
+    VersionsCases(Browser browser, RunningShop shop, StreamsApp invoices) {
         super(browser, shop);
         this.invoices = invoices;
     }

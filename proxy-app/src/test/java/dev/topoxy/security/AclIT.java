@@ -47,7 +47,7 @@ class AclIT {
                 RawMember member = RawMember.of(admin, user.user(), "member");
                 assertThat(member.join(AclCase.INPUT).errorCode()).isZero();
                 // If the user may not describe the group, this heartbeat proves the membership.
-                member.over(client).beat();
+                member.over(client).heartbeat();
                 responses.add(result(member.over(client).push(AclCase.INPUT)));
             }
         }
@@ -85,7 +85,7 @@ class AclIT {
             assertThat(member.join(AclCase.INPUT).errorCode()).isZero();
 
             assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
-            assertThat(member.over(client).beat().errorCode()).isZero();
+            assertThat(member.over(client).heartbeat().errorCode()).isZero();
             assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isZero();
         }
     }
@@ -98,12 +98,12 @@ class AclIT {
                 RawClient client = login(target, user)) {
             RawMember member = RawMember.of(admin, user.user(), "leaving-member");
             member.join(AclCase.INPUT);
-            assertThat(member.over(client).beat().errorCode()).isZero();
+            assertThat(member.over(client).heartbeat().errorCode()).isZero();
 
             RawMember otherMember = RawMember.of(client, user.user(), "other-member");
             assertThat(otherMember.push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
             member.leave();
-            assertThat(member.over(client).beat().errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
+            assertThat(member.over(client).heartbeat().errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
             assertThat(member.over(client).push(AclCase.INPUT).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
         }
     }

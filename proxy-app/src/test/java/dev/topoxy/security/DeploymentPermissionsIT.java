@@ -67,7 +67,7 @@ class DeploymentPermissionsIT {
             assertThat(members(direct, group)).containsExactly("old");
             old.leave();
             Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
-                assertThat(changed.beat().errorMessage()).isNull();
+                assertThat(changed.heartbeat().errorMessage()).isNull();
                 return members(direct, group).equals(List.of("new"));
             });
             changed.leave();

@@ -92,7 +92,7 @@ class LiveMetricsIT {
     private static final String BROKER_VERSION =
             Objects.requireNonNullElse(System.getProperty("topoxy.telemetry.broker"), KafkaArtifacts.V4_4);
     private static final String JAVA = "apache-kafka-java";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private static KafkaCluster cluster;
     private static CollectingProxy proxy;
@@ -226,7 +226,7 @@ class LiveMetricsIT {
         PausedRestore paused = new PausedRestore();
         StreamsApp app = StreamsApp.startRestoring(setup, paused);
         try {
-            assertThat(paused.started.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(paused.started.await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             await(() -> {
                 assertThat(restoreRemaining("live.restore"))
@@ -559,7 +559,7 @@ class LiveMetricsIT {
 
     private static void await(Callable<Boolean> condition) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsMatching(AssertionError.class::isInstance)
                 .until(condition);

@@ -214,7 +214,7 @@ public final class Browser implements AutoCloseable {
         }
     }
 
-    public void look(int width, int height, boolean dark) {
+    public void emulateScreen(int width, int height, boolean dark) {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));

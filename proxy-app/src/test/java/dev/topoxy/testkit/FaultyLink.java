@@ -21,22 +21,22 @@ public final class FaultyLink implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
 
     /** Treatment of the bytes that pass through the link. */
-    public sealed interface Passage {}
+    public sealed interface Mode {}
 
     /** Forwards bytes unchanged. */
-    public record Clear() implements Passage {}
+    public record Clear() implements Mode {}
 
     /** Forwards bytes after a delay. */
-    public record Delayed(Duration by) implements Passage {}
+    public record Delayed(Duration by) implements Mode {}
 
     /** Forwards single bytes, each in a TCP segment, with a pause after each. */
-    public record Trickling(Duration pause) implements Passage {}
+    public record Trickling(Duration pause) implements Mode {}
 
     /** Reads bytes and discards them. The end of a connection is not forwarded either. */
-    public record Lost() implements Passage {}
+    public record Lost() implements Mode {}
 
     /** Forwards this many bytes of each connection, then resets both sides. */
-    public record CutAfter(long bytes) implements Passage {}
+    public record CutAfter(long bytes) implements Mode {}
 
     private record Pair(Socket client, Socket server) {}
 
@@ -48,8 +48,8 @@ public final class FaultyLink implements AutoCloseable {
         return thread;
     });
     private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
-    private volatile Passage toServer = new Clear();
-    private volatile Passage toClient = new Clear();
+    private volatile Mode toServer = new Clear();
+    private volatile Mode toClient = new Clear();
 
     private FaultyLink(InetSocketAddress address, int targetPort) throws IOException {
         this.targetPort = targetPort;
@@ -79,19 +79,19 @@ public final class FaultyLink implements AutoCloseable {
     }
 
     /** Sets the treatment of bytes in both directions from now on. */
-    public void set(Passage passage) {
-        toServer = passage;
-        toClient = passage;
+    public void set(Mode mode) {
+        toServer = mode;
+        toClient = mode;
     }
 
     /** Sets the treatment of bytes to the server from now on. */
-    public void setToServer(Passage passage) {
-        toServer = passage;
+    public void setToServer(Mode mode) {
+        toServer = mode;
     }
 
     /** Sets the treatment of bytes to the client from now on. */
-    public void setToClient(Passage passage) {
-        toClient = passage;
+    public void setToClient(Mode mode) {
+        toClient = mode;
     }
 
     /** Resets both sides of all connections and returns the number of connections. */
@@ -152,14 +152,14 @@ public final class FaultyLink implements AutoCloseable {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
-                Passage passage = fromClient ? toServer : toClient;
-                if (passage instanceof CutAfter cut && passed + count > cut.bytes()) {
+                Mode mode = fromClient ? toServer : toClient;
+                if (mode instanceof CutAfter cut && passed + count > cut.bytes()) {
                     out.write(bytes, 0, (int) Math.max(0, cut.bytes() - passed));
                     end(pair);
                     return;
                 }
                 passed += count;
-                pass(passage, bytes, count, out);
+                pass(mode, bytes, count, out);
             }
             if (!((fromClient ? toServer : toClient) instanceof Lost)) {
                 to.shutdownOutput();
@@ -170,18 +170,18 @@ public final class FaultyLink implements AutoCloseable {
         }
     }
 
-    private static void pass(Passage passage, byte[] bytes, int count, OutputStream out) throws IOException {
-        if (passage instanceof Lost) {
+    private static void pass(Mode mode, byte[] bytes, int count, OutputStream out) throws IOException {
+        if (mode instanceof Lost) {
             return;
         }
-        if (passage instanceof Trickling trickling) {
+        if (mode instanceof Trickling trickling) {
             for (int i = 0; i < count; i++) {
                 out.write(bytes, i, 1);
                 LockSupport.parkNanos(trickling.pause().toNanos());
             }
             return;
         }
-        if (passage instanceof Delayed delayed) {
+        if (mode instanceof Delayed delayed) {
             LockSupport.parkNanos(delayed.by().toNanos());
         }
         out.write(bytes, 0, count);

@@ -98,13 +98,13 @@ public final class RawClient implements AutoCloseable {
 
     /** Sends a request. {@link #read} returns its response later. */
     public int send(ApiMessage request, int version) throws IOException {
-        int correlationId = sendWithoutAnswer(request, version);
+        int correlationId = sendWithoutResponse(request, version);
         pending.add(new Pending(correlationId, ApiKeys.forId(request.apiKey()), (short) version));
         return correlationId;
     }
 
     /** Sends a request without a response, that is, a Produce request with acks=0. */
-    public int sendWithoutAnswer(ApiMessage request, int version) throws IOException {
+    public int sendWithoutResponse(ApiMessage request, int version) throws IOException {
         int correlationId = nextCorrelationId++;
         sendBytes(frame(request, (short) version, correlationId, clientId));
         return correlationId;

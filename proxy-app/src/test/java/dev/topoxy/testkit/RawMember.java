@@ -50,7 +50,7 @@ public final class RawMember {
 
     public StreamsGroupHeartbeatResponseData join(String... sourceTopics) throws IOException {
         client.send(joinRequest(sourceTopics), version);
-        return readBeat();
+        return readHeartbeat();
     }
 
     public StreamsGroupHeartbeatRequestData joinRequest(String... sourceTopics) {
@@ -58,7 +58,7 @@ public final class RawMember {
                 .setEpoch(0)
                 .setSubtopologies(
                         List.of(new Subtopology().setSubtopologyId("0").setSourceTopics(List.of(sourceTopics))));
-        return beatRequest()
+        return heartbeatRequest()
                 .setEndpointInformationEpoch(-1)
                 .setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
                 .setTopology(topology)
@@ -75,21 +75,21 @@ public final class RawMember {
     }
 
     public StreamsGroupHeartbeatRequestData leaveRequest() {
-        return beatRequest().setMemberEpoch(-1);
+        return heartbeatRequest().setMemberEpoch(-1);
     }
 
     /** Sends a heartbeat without changes. */
-    public StreamsGroupHeartbeatResponseData beat() throws IOException {
-        sendBeat();
-        return readBeat();
+    public StreamsGroupHeartbeatResponseData heartbeat() throws IOException {
+        sendHeartbeat();
+        return readHeartbeat();
     }
 
-    /** Sends a heartbeat. {@link #readBeat} reads its response. */
-    public void sendBeat() throws IOException {
-        client.send(beatRequest(), version);
+    /** Sends a heartbeat. {@link #readHeartbeat} reads its response. */
+    public void sendHeartbeat() throws IOException {
+        client.send(heartbeatRequest(), version);
     }
 
-    public StreamsGroupHeartbeatResponseData readBeat() throws IOException {
+    public StreamsGroupHeartbeatResponseData readHeartbeat() throws IOException {
         StreamsGroupHeartbeatResponseData response = client.read().as(StreamsGroupHeartbeatResponseData.class);
         if (response.errorCode() == 0) {
             epoch = response.memberEpoch();
@@ -97,7 +97,7 @@ public final class RawMember {
         return response;
     }
 
-    private StreamsGroupHeartbeatRequestData beatRequest() {
+    private StreamsGroupHeartbeatRequestData heartbeatRequest() {
         return new StreamsGroupHeartbeatRequestData()
                 .setGroupId(group)
                 .setMemberId(id)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplicationsIT {
 
     private static final String APPLICATION = "watched";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final ShownApplication shown = new ShownApplication(FreePorts.one(), APPLICATION);
@@ -40,7 +40,7 @@ class ApplicationsIT {
     Path directory;
 
     private void awaitSameAsBroker(Admin kafka, int members) {
-        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+        Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
             assertThat(shown.members()).hasSize(members).isEqualTo(ShownApplication.members(kafka, APPLICATION));
             assertThat(shown.members().values()).noneMatch(Set::isEmpty);
         });
@@ -49,7 +49,7 @@ class ApplicationsIT {
     /** Waits until a rebalance has this cause and none of its tasks stands still, and returns it. */
     private JsonNode awaitRebalance(String cause) {
         return Awaitility.await(cause)
-                .atMost(PATIENCE)
+                .atMost(AWAIT_TIMEOUT)
                 .until(
                         () -> rebalance(cause),
                         found -> found.path("interruptions").size() > 0 && hasEnded(found));
@@ -117,7 +117,7 @@ class ApplicationsIT {
 
             stays.produce(100);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(AWAIT_TIMEOUT)
                     .until(() -> shown.details().has("lag")
                             && !shown.details().path("problems").isEmpty());
             JsonNode top = MAPPER.readTree(Command.named("top")
@@ -132,7 +132,7 @@ class ApplicationsIT {
             proxy.restart();
             awaitSameAsBroker(kafka, 1);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(AWAIT_TIMEOUT)
                     .until(() -> shown.details().at("/instances/total").asInt() == 1);
         }
     }

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FleetIT {
 
     private static final String APPLICATION = "spread";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -86,7 +86,7 @@ class FleetIT {
     }
 
     private static void await(String what, ThrowingRunnable condition) {
-        Awaitility.await(what).atMost(PATIENCE).untilAsserted(condition);
+        Awaitility.await(what).atMost(AWAIT_TIMEOUT).untilAsserted(condition);
     }
 
     private void awaitSameAsBroker(Admin kafka, List<ShownApplication> proxies, int members) {

@@ -48,7 +48,7 @@ class BrokerTlsTest {
     /** Starts a TLS broker that responds to requests. */
     private ScriptedBroker broker(TestCa.Issued key, boolean asksForCertificates) throws Exception {
         SSLContext context = fixture.context(key);
-        return ScriptedBroker.playing(plain -> {
+        return ScriptedBroker.withScript(plain -> {
             SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain.socket(), "client", 0, true);
             socket.setUseClientMode(false);
             socket.setNeedClientAuth(asksForCertificates);
@@ -148,7 +148,7 @@ class BrokerTlsTest {
     void a_half_closed_client_receives_its_complete_response() throws Exception {
         SSLContext context = fixture.context(fixture.ca.issue("CN=broker", "127.0.0.1"));
         CountDownLatch received = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(plain -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(plain -> {
                     SSLSocket socket =
                             (SSLSocket) context.getSocketFactory().createSocket(plain.socket(), "client", 0, false);
                     socket.setUseClientMode(false);
@@ -170,10 +170,10 @@ class BrokerTlsTest {
 
     @Test
     void the_log_explains_that_a_broker_does_not_use_tls() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(connection -> connection.readBytes(5))) {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(connection -> connection.readBytes(5))) {
             assertRejected(broker, fixture.broker(true), "check that its port uses TLS");
         }
-        try (ScriptedBroker broker = ScriptedBroker.playing(connection -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(connection -> {
             connection.send(Frames.opaqueResponse(1, 5));
             connection.next();
         })) {
@@ -184,7 +184,7 @@ class BrokerTlsTest {
     @Test
     void the_proxy_protocol_header_is_sent_before_the_tls_handshake() throws Exception {
         BlockingQueue<byte[]> headers = new LinkedBlockingQueue<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(connection -> headers.add(connection.readBytes(28)));
+        try (ScriptedBroker broker = ScriptedBroker.withScript(connection -> headers.add(connection.readBytes(28)));
                 TestProxy proxy = proxy(broker, fixture.broker(true), true);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1));

@@ -88,7 +88,7 @@ class LoginTest {
     @Test
     void requests_are_sent_after_the_login() throws Exception {
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> respond(request, Errors.NONE, Errors.NONE, 0));
+                        ScriptedBroker.responding(request -> respond(request, Errors.NONE, Errors.NONE, 0));
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1));
@@ -106,7 +106,7 @@ class LoginTest {
 
     @Test
     void the_log_has_the_mechanisms_of_the_broker_if_it_does_not_support_the_configured_one() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(
+        try (ScriptedBroker broker = ScriptedBroker.responding(
                 request -> respond(request, Errors.UNSUPPORTED_SASL_MECHANISM, Errors.NONE, 0))) {
             assertRejected(broker, "login failed", "does not support SASL mechanism PLAIN", "[SCRAM-SHA-256]");
         }
@@ -114,7 +114,7 @@ class LoginTest {
 
     @Test
     void the_log_has_the_brokers_reason_for_a_rejected_login() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(
+        try (ScriptedBroker broker = ScriptedBroker.responding(
                 request -> respond(request, Errors.NONE, Errors.SASL_AUTHENTICATION_FAILED, 0))) {
             assertRejected(broker, "the broker rejected the login: who are you");
         }
@@ -122,14 +122,14 @@ class LoginTest {
 
     @Test
     void a_connection_that_the_broker_closes_during_the_login_is_reported() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(Wire::next)) {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(Wire::next)) {
             assertRejected(broker, "the broker closed the connection during the login: check that its port uses SASL");
         }
     }
 
     @Test
     void the_login_times_out_if_the_broker_does_not_respond() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> null)) {
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> null)) {
             assertRejected(broker, "the login was not complete within handshake.timeout.ms of 500");
         }
     }
@@ -138,7 +138,7 @@ class LoginTest {
     void the_proxy_reauthenticates_before_the_session_expires_without_losing_requests() throws Exception {
         List<Short> order = new CopyOnWriteArrayList<>();
         AtomicInteger logins = new AtomicInteger();
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> {
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> {
                     order.add(request.apiKey());
                     if (request.apiKey() == ApiKeys.SASL_AUTHENTICATE.id) {
                         logins.incrementAndGet();
@@ -167,7 +167,7 @@ class LoginTest {
     void the_reauthentication_times_out_if_the_broker_does_not_respond() throws Exception {
         AtomicInteger handshakes = new AtomicInteger();
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(request -> {
+                ScriptedBroker broker = ScriptedBroker.responding(request -> {
                     boolean later = request.apiKey() == ApiKeys.SASL_HANDSHAKE.id && handshakes.incrementAndGet() > 1;
                     return later ? null : respond(request, Errors.NONE, Errors.NONE, 300);
                 });
@@ -186,7 +186,7 @@ class LoginTest {
     @Test
     void a_slow_reader_keeps_its_connection_when_the_reauthentication_is_due() throws Exception {
         int large = 20_000_000;
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> request.apiKey() == API
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> request.apiKey() == API
                         ? Frames.opaqueResponse(request.correlationId(), large)
                         : respond(request, Errors.NONE, Errors.NONE, 300));
                 TestProxy proxy = proxy(broker);
@@ -204,7 +204,7 @@ class LoginTest {
     void a_rejected_reauthentication_closes_the_connection_and_is_logged() throws Exception {
         AtomicInteger logins = new AtomicInteger();
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(request -> {
+                ScriptedBroker broker = ScriptedBroker.responding(request -> {
                     boolean token = request.apiKey() == ApiKeys.SASL_AUTHENTICATE.id;
                     boolean later = token && logins.incrementAndGet() > 1;
                     return respond(request, Errors.NONE, later ? Errors.SASL_AUTHENTICATION_FAILED : Errors.NONE, 300);

@@ -60,7 +60,7 @@ class ClientHandshakeTest {
     void prepare() throws Exception {
         fixture = new TlsFixture(directory);
         key = fixture.pem("proxy", fixture.ca.issue("CN=proxy", "localhost", "*.example.com"));
-        broker = ScriptedBroker.answering(request -> Frames.opaqueResponse(request.correlationId(), 5));
+        broker = ScriptedBroker.responding(request -> Frames.opaqueResponse(request.correlationId(), 5));
     }
 
     @AfterEach

@@ -48,7 +48,7 @@ class SaslObserverTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = ScriptedBroker.answering(request -> {
+        broker = ScriptedBroker.responding(request -> {
             if (request.apiKey() == ApiKeys.SASL_HANDSHAKE.id) {
                 return Frames.response(1, request.correlationId(), new SaslHandshakeResponseData());
             }

@@ -60,7 +60,7 @@ class ChangedClustersTest {
     /** Starts a broker that is also all other nodes of its cluster. */
     private static ScriptedBroker startBroker() throws IOException {
         CompletableFuture<HostPort> address = new CompletableFuture<>();
-        ScriptedBroker broker = ScriptedBroker.answering(request -> {
+        ScriptedBroker broker = ScriptedBroker.responding(request -> {
             HostPort self = address.join();
             return BrokerResponses.to(request, Map.of(0, self, 1, self, 2, self));
         });

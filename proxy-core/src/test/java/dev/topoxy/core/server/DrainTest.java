@@ -57,7 +57,7 @@ class DrainTest {
 
     @Test
     void idle_connections_are_closed_gracefully_and_new_ones_are_rejected() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             List<Wire> clients = new ArrayList<>();
             for (int i = 0; i < 120; i++) {
@@ -78,7 +78,7 @@ class DrainTest {
 
     /** Returns a broker that responds to its first request when the second latch opens. */
     private static ScriptedBroker answeringAfter(CountDownLatch received, CountDownLatch response) throws IOException {
-        return ScriptedBroker.playing(c -> {
+        return ScriptedBroker.withScript(c -> {
             Request request = new Request(c.read());
             received.countDown();
             response.await();
@@ -116,7 +116,7 @@ class DrainTest {
     void a_client_that_keeps_sending_requests_receives_a_complete_large_response() throws Exception {
         int large = 20_000_000;
         CountDownLatch received = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     Request request = new Request(c.read());
                     received.countDown();
                     c.send(Frames.opaqueResponse(request.correlationId(), large));
@@ -175,7 +175,7 @@ class DrainTest {
     void produce_requests_without_acks_are_not_lost_and_do_not_delay_the_drain() throws Exception {
         int count = 2000;
         CompletableFuture<Integer> counted = new CompletableFuture<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     int frames = 0;
                     for (Optional<byte[]> next = c.next(); next.isPresent(); next = c.next()) {
                         frames++;
@@ -203,7 +203,7 @@ class DrainTest {
     void a_connection_with_a_pending_request_is_closed_gracefully_at_the_deadline() throws Exception {
         CountDownLatch received = new CountDownLatch(1);
         try (LogCapture log = LogCapture.of(Drain.class);
-                ScriptedBroker broker = ScriptedBroker.playing(c -> {
+                ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     received.countDown();
                     c.ended();
@@ -248,7 +248,7 @@ class DrainTest {
     @Test
     void clients_can_still_connect_during_the_shutdown_delay() throws Exception {
         try (LogCapture log = LogCapture.of(Drain.class);
-                ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             CompletableFuture<Void> drain = drain(proxy, Duration.ofSeconds(2), NEVER);
             await().until(() -> !log.lines().isEmpty());

@@ -52,7 +52,7 @@ class LimitsTest {
     @Test
     void a_connection_above_the_limit_is_closed_with_a_warning() throws Exception {
         try (LogCapture log = LogCapture.of(ClusterProxy.class);
-                ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(broker, connections(2, 0))) {
             try (Wire first = proxy.connect();
                     Wire second = proxy.connect()) {
@@ -79,7 +79,7 @@ class LimitsTest {
     @Test
     void the_limit_per_address_does_not_affect_other_addresses() throws Exception {
         try (LogCapture log = LogCapture.of(ClusterProxy.class);
-                ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(broker, connections(0, 1));
                 Wire first = from("127.0.0.1", proxy.port());
                 Wire second = from("127.0.0.1", proxy.port());
@@ -100,7 +100,7 @@ class LimitsTest {
             int count = 500;
             AtomicInteger received = new AtomicInteger();
             CountDownLatch mayRespond = new CountDownLatch(1);
-            try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+            try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                         List<Request> pending = new ArrayList<>();
                         for (int i = 0; i < max; i++) {
                             pending.add(new Request(c.read()));
@@ -138,7 +138,7 @@ class LimitsTest {
     @Test
     void a_client_that_stops_in_the_middle_of_a_request_is_closed_with_a_warning() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
@@ -163,7 +163,7 @@ class LimitsTest {
     @Test
     void idle_connections_are_closed_unless_they_wait_for_a_response() throws Exception {
         CountDownLatch idleClosed = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     Request request = new Request(c.read());
                     if (request.correlationId() == 2) {
                         idleClosed.await();
@@ -214,7 +214,7 @@ class LimitsTest {
                         "dev.topoxy.core.session.RequestReader",
                         false,
                         getClass().getClassLoader()));
-                ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO),
@@ -255,7 +255,7 @@ class LimitsTest {
 
     @Test
     void a_client_that_sends_slowly_cannot_block_the_memory_for_other_clients() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
@@ -284,7 +284,7 @@ class LimitsTest {
 
     @Test
     void a_port_check_does_not_open_a_broker_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(LimitsTest::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int i = 0; i < 50; i++) {
                 proxy.connect().close();

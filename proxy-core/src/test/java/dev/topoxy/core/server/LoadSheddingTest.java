@@ -34,7 +34,7 @@ class LoadSheddingTest {
     @Test
     void the_slowest_reader_is_closed_with_a_warning_and_other_clients_are_not_affected() throws Exception {
         try (LogCapture log = LogCapture.of(LoadShedding.class);
-                ScriptedBroker broker = ScriptedBroker.answering(request ->
+                ScriptedBroker broker = ScriptedBroker.responding(request ->
                         Frames.opaqueResponse(request.correlationId(), request.version() == 1 ? LARGE : BODY));
                 TestProxy proxy = TestProxy.of(broker);
                 Wire quick = proxy.connect();
@@ -62,7 +62,7 @@ class LoadSheddingTest {
     void a_slow_tls_client_is_closed_before_it_has_read_its_data(@TempDir Path directory) throws Exception {
         TlsFixture fixture = new TlsFixture(directory);
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> Frames.opaqueResponse(request.correlationId(), LARGE));
+                        ScriptedBroker.responding(request -> Frames.opaqueResponse(request.correlationId(), LARGE));
                 TestProxy proxy = TestProxy.withTls(broker, fixture);
                 Wire slow = new Wire(TlsFixture.connect(fixture.context(), proxy.port(), ""))) {
             slow.send(Frames.opaqueRequest(API, 0, 1, 1));
@@ -84,7 +84,7 @@ class LoadSheddingTest {
 
     @Test
     void slow_readers_are_closed_until_enough_memory_is_free_even_if_they_share_an_event_loop() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(request ->
+        try (ScriptedBroker broker = ScriptedBroker.responding(request ->
                         Frames.opaqueResponse(request.correlationId(), request.version() == 1 ? LARGE : BODY));
                 TestProxy proxy = TestProxy.withEventLoops(2, broker);
                 Wire first = proxy.connect();

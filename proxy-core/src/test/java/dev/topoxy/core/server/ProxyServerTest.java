@@ -38,7 +38,7 @@ class ProxyServerTest {
     private static final int API = Frames.UNKNOWN_API;
 
     private static ScriptedBroker echoing() throws Exception {
-        return ScriptedBroker.answering(request -> Frames.opaqueResponse(request.correlationId(), 5));
+        return ScriptedBroker.responding(request -> Frames.opaqueResponse(request.correlationId(), 5));
     }
 
     @Test
@@ -103,7 +103,7 @@ class ProxyServerTest {
     @Test
     void the_port_of_a_node_never_leads_to_another_node() throws Exception {
         try (ScriptedBroker node = echoing();
-                ScriptedBroker bootstrap = ScriptedBroker.answering(request -> addressOfNode1(node, request));
+                ScriptedBroker bootstrap = ScriptedBroker.responding(request -> addressOfNode1(node, request));
                 TestProxy proxy = TestProxy.of(bootstrap)) {
             try (Wire first = proxy.connectToNode(1)) {
                 first.send(Frames.opaqueRequest(API, 0, 1, 1000), Frames.opaqueRequest(API, 0, 2, 1));
@@ -127,7 +127,7 @@ class ProxyServerTest {
                 .setClusterId("cluster")
                 .setNodeId(1);
         try (ScriptedBroker node = echoing();
-                ScriptedBroker bootstrap = ScriptedBroker.answering(received -> addressOfNode1(node, received));
+                ScriptedBroker bootstrap = ScriptedBroker.responding(received -> addressOfNode1(node, received));
                 TestProxy proxy = TestProxy.of(bootstrap);
                 Wire client = proxy.connectToNode(1)) {
             client.send(Frames.request(5, 1, request));
@@ -142,7 +142,7 @@ class ProxyServerTest {
     @Test
     void a_node_with_an_unknown_address_is_served_if_it_is_the_bootstrap_server() throws Exception {
         CompletableFuture<ScriptedBroker> self = new CompletableFuture<>();
-        try (ScriptedBroker node = ScriptedBroker.answering(request -> addressOfNode1(self.join(), request));
+        try (ScriptedBroker node = ScriptedBroker.responding(request -> addressOfNode1(self.join(), request));
                 TestProxy proxy = TestProxy.of(node);
                 Wire client = proxy.connectToNode(1)) {
             self.complete(node);
@@ -155,7 +155,7 @@ class ProxyServerTest {
     @Test
     void a_bootstrap_connection_at_a_node_port_is_closed_when_the_address_of_the_node_is_known() throws Exception {
         try (ScriptedBroker node = echoing();
-                ScriptedBroker bootstrap = ScriptedBroker.answering(request -> addressOfNode1(node, request));
+                ScriptedBroker bootstrap = ScriptedBroker.responding(request -> addressOfNode1(node, request));
                 TestProxy proxy = TestProxy.of(bootstrap);
                 Wire bootstrapping = proxy.connectToNode(1)) {
             bootstrapping.send(Frames.opaqueRequest(ApiKeys.METADATA.id, 12, 2, 10));
@@ -172,7 +172,7 @@ class ProxyServerTest {
     @Test
     void a_coordinator_is_reached_at_its_port_before_any_metadata_has_its_address() throws Exception {
         try (ScriptedBroker coordinator = echoing();
-                ScriptedBroker bootstrap = ScriptedBroker.answering(request -> Frames.response(
+                ScriptedBroker bootstrap = ScriptedBroker.responding(request -> Frames.response(
                         6,
                         request.correlationId(),
                         new FindCoordinatorResponseData()
@@ -206,7 +206,7 @@ class ProxyServerTest {
                                 Collections.nCopies(1_000_000, new MetadataResponseData.MetadataResponsePartition())));
         byte[] large = Frames.response(12, 1, topics);
         try (ScriptedBroker node = echoing();
-                ScriptedBroker bootstrap = ScriptedBroker.answering(
+                ScriptedBroker bootstrap = ScriptedBroker.responding(
                         request -> request.correlationId() == 1 ? large : addressOfNode1(node, request));
                 TestProxy proxy = TestProxy.of(bootstrap);
                 Wire bootstrapping = proxy.connectToNode(1);

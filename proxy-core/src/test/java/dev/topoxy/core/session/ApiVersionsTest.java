@@ -39,7 +39,7 @@ class ApiVersionsTest {
     }
 
     private static ScriptedBroker broker() throws IOException {
-        return ScriptedBroker.answering(request -> {
+        return ScriptedBroker.responding(request -> {
             if (request.apiKey() != ApiKeys.API_VERSIONS.id) {
                 return Frames.opaqueResponse(request.correlationId(), 3);
             }

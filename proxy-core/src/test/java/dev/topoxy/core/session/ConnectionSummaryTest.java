@@ -31,7 +31,7 @@ class ConnectionSummaryTest {
     @Test
     void a_summary_is_logged_when_a_connection_ends() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class, Level.DEBUG);
-                ScriptedBroker broker = ScriptedBroker.answering(
+                ScriptedBroker broker = ScriptedBroker.responding(
                         request -> Frames.opaqueResponse(request.correlationId(), request.frame().length));
                 TestProxy proxy = TestProxy.of(broker)) {
             byte[] request = Frames.opaqueRequest(Frames.UNKNOWN_API, 0, 1, 5000);
@@ -67,7 +67,7 @@ class ConnectionSummaryTest {
     @Test
     void a_summary_is_also_logged_if_no_broker_was_reached() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class, Level.DEBUG);
-                ScriptedBroker broker = ScriptedBroker.answering(request -> null);
+                ScriptedBroker broker = ScriptedBroker.responding(request -> null);
                 TestProxy proxy = TestProxy.of(broker)) {
             broker.close();
             String client;

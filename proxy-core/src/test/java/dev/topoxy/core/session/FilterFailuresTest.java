@@ -29,7 +29,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
 
     @Test
     void a_malformed_request_that_waited_for_a_filter_closes_the_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> queryBroker(call)));
                 Wire client = proxy.connect()) {
             client.send(Frames.concat(heartbeat(1), new byte[20]));
@@ -50,7 +50,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
         byte[] brokenBody = Arrays.copyOf(heartbeat(1), heartbeat(1).length - 3);
         ByteBuffer.wrap(brokenBody).putInt(brokenBody.length - Integer.BYTES);
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+                ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> queryBroker(call)))) {
             for (int i = 0; i < 50; i++) {
                 for (byte[] malformed : List.of(longClientId, brokenBody)) {
@@ -74,7 +74,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
         HeartbeatResponseData unwritable = new HeartbeatResponseData();
         unwritable.unknownTaggedFields().add(null);
         try (LogCapture log = LogCapture.of(FilterCall.class);
-                ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+                ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy =
                         TestProxy.of(broker, heartbeats((request, call) -> switch (failure.getAndIncrement()) {
                             case 0 -> throw new IllegalStateException("thrown");
@@ -115,7 +115,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
 
     @Test
     void the_connection_is_closed_without_a_response_if_a_filter_runs_out_of_memory() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> {
                     throw new OutOfMemoryError("simulated");
                 }));
@@ -129,7 +129,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
     @Test
     void the_request_of_a_filter_fails_when_the_broker_disconnects() throws Exception {
         CompletableFuture<Throwable> cause = new CompletableFuture<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(Wire::read);
+        try (ScriptedBroker broker = ScriptedBroker.withScript(Wire::read);
                 TestProxy proxy = TestProxy.of(
                         broker,
                         heartbeats((request, call) -> queryBroker(call).whenComplete((response, failure) -> {
@@ -147,7 +147,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
     @Test
     void a_client_gets_no_error_response_when_the_proxy_closes_its_connection() throws Exception {
         CountDownLatch queried = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     queried.countDown();
                     c.ended();
@@ -166,7 +166,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
         ClientLimits quick = new ClientLimits(
                 TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(200), Duration.ZERO);
         CountDownLatch queried = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     // A Fetch request waits as long as its client allows, and delays all requests after it.
                     while (c.next().isPresent()) {
                         queried.countDown();
@@ -185,7 +185,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
     void a_client_that_stops_in_the_middle_of_a_request_is_closed_even_if_the_request_waited() throws Exception {
         ClientLimits quick = new ClientLimits(
                 TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(200), Duration.ZERO);
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.limited(broker, quick, heartbeats((request, call) -> queryBroker(call)));
                 Wire client = proxy.connect()) {
             client.send(Frames.concat(heartbeat(1), Arrays.copyOf(opaque(2), 15)));

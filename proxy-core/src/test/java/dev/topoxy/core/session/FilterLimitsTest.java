@@ -43,7 +43,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
         CountDownLatch relayed = new CountDownLatch(1);
         CountDownLatch queried = new CountDownLatch(1);
         List<ByteBuf> taken = new ArrayList<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     Request passing = new Request(c.read());
                     relayed.countDown();
                     assertThat(new Request(c.read()).apiKey()).isEqualTo(ApiKeys.LIST_GROUPS.id);
@@ -82,7 +82,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
                     return CompletableFuture.completedFuture(
                             new HeartbeatResponseData().setErrorCode(Errors.INVALID_REQUEST.code()));
                 });
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, limited);
                 Wire client = proxy.connect()) {
             client.send(large, opaque(2));
@@ -99,7 +99,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
                 new HeartbeatRequestData().setGroupId("x".repeat(20_000)).setMemberId("m"));
         TestFilter<HeartbeatRequestData, HeartbeatResponseData> limited =
                 heartbeats((request, call) -> queryBroker(call)).limited(1000);
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, limited);
                 Wire client = proxy.connect()) {
             client.send(large, opaque(2));
@@ -121,7 +121,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
         AtomicInteger served = new AtomicInteger();
         DecodeBudget budget = DecodeBudget.ofJvm();
         Deque<Wire> clients = new ArrayDeque<>();
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> {
                     served.incrementAndGet();
                     return request.groupId().equals(costly)
@@ -151,7 +151,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
         HeapShare share = HeapShare.of(HeapOwner.RESPONSES);
         byte[] large = Frames.opaqueResponse(0, (int) share.capacity());
         long before = share.used();
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> {
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> {
                     if (request.apiKey() != ApiKeys.LIST_GROUPS.id) {
                         return respond(request);
                     }
@@ -174,7 +174,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
         ListGroupsResponseData large = new ListGroupsResponseData()
                 .setThrottleTimeMs(1331)
                 .setGroups(Collections.nCopies((int) (halfOfShare / 4 / 30_000), group));
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> request.apiKey() == ApiKeys.LIST_GROUPS.id
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> request.apiKey() == ApiKeys.LIST_GROUPS.id
                         ? Frames.response(4, request.correlationId(), large)
                         : respond(request));
                 TestProxy proxy = TestProxy.of(

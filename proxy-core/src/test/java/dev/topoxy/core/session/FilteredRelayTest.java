@@ -24,7 +24,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
 
     @Test
     void a_slow_filter_does_not_delay_later_requests_and_responses_keep_their_order() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, slow());
                 Wire client = proxy.connect()) {
             client.send(opaque(1), heartbeat(2), opaque(3), opaque(4));
@@ -43,7 +43,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
 
     @Test
     void later_requests_wait_while_a_filter_sends_requests_to_the_broker() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(
                         broker,
                         heartbeats((request, call) -> queryBroker(call).thenCompose(first -> queryBroker(call))));
@@ -64,7 +64,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
     @Test
     void a_filter_receives_its_response_after_large_responses_that_are_queued() throws Exception {
         int large = 3_000_000;
-        try (ScriptedBroker broker = ScriptedBroker.answering(request -> request.apiKey() == API
+        try (ScriptedBroker broker = ScriptedBroker.responding(request -> request.apiKey() == API
                         ? Frames.opaqueResponse(request.correlationId(), large)
                         : respond(request));
                 TestProxy proxy = TestProxy.of(broker, slow());
@@ -86,7 +86,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
         int half = 500_000;
         CountDownLatch halfReceived = new CountDownLatch(1);
         BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     byte[] beginning = c.readBytes(half);
                     halfReceived.countDown();
                     received.add(Frames.concat(beginning, c.readBytes(large.length - half)));
@@ -118,7 +118,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
 
     @Test
     void a_half_closed_client_receives_the_response_of_a_filter() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> queryBroker(call)));
                 Wire client = proxy.connect()) {
             client.send(heartbeat(1), opaque(2)).shutdownOutput();
@@ -132,7 +132,7 @@ class FilteredRelayTest extends AbstractFilteredRelayTest {
     @Test
     void a_produce_request_without_acks_is_not_matched_with_the_response_for_a_filter() throws Exception {
         byte[] produce = Frames.request(9, 2, new ProduceRequestData().setAcks((short) 0));
-        try (ScriptedBroker broker = ScriptedBroker.answering(
+        try (ScriptedBroker broker = ScriptedBroker.responding(
                         request -> request.apiKey() == ApiKeys.PRODUCE.id ? null : respond(request));
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> queryBroker(call)));
                 Wire client = proxy.connect()) {

@@ -97,7 +97,7 @@ class LastResponsesTest {
     @Test
     void a_slow_client_receives_all_responses_sent_before_the_broker_reset_the_connection() throws Exception {
         CountDownLatch reset = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     Thread responder = new Thread(() -> {
                         try {
                             respond(c);
@@ -123,7 +123,7 @@ class LastResponsesTest {
 
     @Test
     void a_slow_client_receives_all_responses_sent_before_the_shutdown_deadline() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(LastResponsesTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.withScript(LastResponsesTest::respond);
                 TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE, received);
                 Wire client = proxy.connect()) {
             sendAll(client);
@@ -149,7 +149,7 @@ class LastResponsesTest {
     @Test
     void a_client_that_keeps_sending_receives_a_response_sent_before_a_reset() throws Exception {
         for (int i = 0; i < 300; i++) {
-            try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+            try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                         Request first = new Request(c.read());
                         c.read();
                         c.send(Frames.opaqueResponse(first.correlationId(), 5));
@@ -178,7 +178,7 @@ class LastResponsesTest {
     @Test
     void a_tls_client_that_keeps_sending_does_not_get_a_reset(@TempDir Path directory) throws Exception {
         TlsFixture fixture = new TlsFixture(directory);
-        try (ScriptedBroker broker = ScriptedBroker.playing(
+        try (ScriptedBroker broker = ScriptedBroker.withScript(
                         c -> c.send(Frames.opaqueResponse(new Request(c.read()).correlationId(), 5)));
                 TestProxy proxy = TestProxy.withTls(broker, fixture);
                 Wire client = new Wire(TlsFixture.connect(fixture.context(), proxy.port(), ""))) {
@@ -192,7 +192,7 @@ class LastResponsesTest {
     @Test
     void bytes_after_the_end_of_a_tls_session_use_no_memory(@TempDir Path directory) throws Exception {
         TlsFixture fixture = new TlsFixture(directory);
-        try (ScriptedBroker broker = ScriptedBroker.playing(
+        try (ScriptedBroker broker = ScriptedBroker.withScript(
                         c -> c.send(Frames.opaqueResponse(new Request(c.read()).correlationId(), 5)));
                 TestProxy proxy = TestProxy.withTls(broker, fixture);
                 Wire plain = proxy.connect()) {
@@ -215,7 +215,7 @@ class LastResponsesTest {
         CompletableFuture<HeartbeatResponseData> plugin = new CompletableFuture<>();
         TestFilter<HeartbeatRequestData, HeartbeatResponseData> slow =
                 new TestFilter<>(ApiKeys.HEARTBEAT, (request, call) -> plugin);
-        try (ScriptedBroker broker = ScriptedBroker.playing(
+        try (ScriptedBroker broker = ScriptedBroker.withScript(
                         c -> c.send(Frames.opaqueResponse(new Request(c.read()).correlationId(), 5)));
                 TestProxy proxy = TestProxy.of(broker, slow);
                 Wire client = proxy.connect()) {

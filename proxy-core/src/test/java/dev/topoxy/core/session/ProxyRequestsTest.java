@@ -40,7 +40,7 @@ class ProxyRequestsTest extends AbstractFilteredRelayTest {
     @Test
     void clients_can_use_the_same_correlation_ids_as_the_proxy() throws Exception {
         int own = BrokerConnection.FIRST_CORRELATION_ID;
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = querying(broker, ProxyRequestsTest::listGroups);
                 Wire client = proxy.connect()) {
             for (int id : new int[] {own, own + 1, own, Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 0, 0, own + 3}) {
@@ -57,7 +57,7 @@ class ProxyRequestsTest extends AbstractFilteredRelayTest {
 
     @Test
     void a_filter_that_blocks_the_event_loop_fails_immediately() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(AbstractFilteredRelayTest::respond);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = querying(
                         broker,
                         call -> CompletableFuture.completedFuture(

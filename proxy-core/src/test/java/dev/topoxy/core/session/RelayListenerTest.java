@@ -103,7 +103,7 @@ class RelayListenerTest {
 
     @Test
     void events_are_reported_from_the_beginning_to_the_end_of_a_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker)) {
             byte[] request = Frames.opaqueRequest(API, 7, 1, 200_000);
             byte[] response;
@@ -123,7 +123,7 @@ class RelayListenerTest {
 
     @Test
     void a_reset_by_the_broker_has_its_own_close_reason() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.reset();
                 });
@@ -137,7 +137,7 @@ class RelayListenerTest {
 
     @Test
     void bytes_of_incomplete_requests_are_counted() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker)) {
             try (Wire client = proxy.connect()) {
                 client.send(new byte[] {0, 0, 1});
@@ -150,7 +150,7 @@ class RelayListenerTest {
     @Test
     void no_response_is_reported_for_a_request_without_one() throws Exception {
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
+                        ScriptedBroker.responding(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(
@@ -168,7 +168,7 @@ class RelayListenerTest {
                 new TestFilter<>(ApiKeys.HEARTBEAT, (request, call) -> {
                     throw new IllegalStateException("broken");
                 });
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = proxy(broker, broken);
                 Wire client = proxy.connect()) {
             client.send(Frames.request(
@@ -197,7 +197,7 @@ class RelayListenerTest {
     @Test
     void the_end_of_each_pause_is_reported_before_the_connection_ends() throws Exception {
         CountDownLatch never = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.narrow(4096, connection -> never.await());
+        try (ScriptedBroker broker = ScriptedBroker.withReceiveBuffer(4096, connection -> never.await());
                 TestProxy proxy = proxy(broker)) {
             String paused = "paused CLIENT OTHER_SIDE_FULL";
             try (Wire client = proxy.connect()) {

@@ -35,7 +35,7 @@ class RelayTest {
 
     @Test
     void requests_and_responses_of_an_unknown_api_are_forwarded_unchanged() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             try (Wire client = proxy.connect()) {
                 for (int size : new int[] {0, 1, 100, 70_000, 3_000_000}) {
@@ -52,7 +52,7 @@ class RelayTest {
     @Test
     void a_request_is_forwarded_before_it_is_complete() throws Exception {
         CompletableFuture<byte[]> beginning = new CompletableFuture<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     beginning.complete(c.readBytes(1012));
                     c.ended();
                 });
@@ -67,7 +67,7 @@ class RelayTest {
     @Test
     void produce_requests_without_acks_do_not_delay_other_responses() throws Exception {
         try (ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
+                        ScriptedBroker.responding(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(
@@ -87,7 +87,7 @@ class RelayTest {
         int count = 50_000;
         CompletableFuture<Integer> counted = new CompletableFuture<>();
         CountDownLatch clientGone = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     clientGone.await();
                     int frames = 0;
                     for (Optional<byte[]> next = c.next(); next.isPresent(); next = c.next()) {
@@ -116,7 +116,7 @@ class RelayTest {
         int count = 20_000;
         CompletableFuture<Integer> counted = new CompletableFuture<>();
         CountDownLatch clientGone = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.narrow(4096, c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withReceiveBuffer(4096, c -> {
                     clientGone.await();
                     int frames = 0;
                     for (Optional<byte[]> next = c.next(); next.isPresent(); next = c.next()) {
@@ -141,7 +141,7 @@ class RelayTest {
         byte[] record = produce(1, (short) 0);
         for (int i = 0; i < 50; i++) {
             CompletableFuture<byte[]> received = new CompletableFuture<>();
-            try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+            try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                         c.next().ifPresent(received::complete);
                         c.ended();
                     });
@@ -155,7 +155,7 @@ class RelayTest {
 
     @Test
     void clients_that_disconnect_immediately_leave_no_connections() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int i = 0; i < 300; i++) {
                 Wire client = proxy.connect();
@@ -174,7 +174,7 @@ class RelayTest {
     @Test
     void a_half_closed_client_receives_its_responses() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     Request first = new Request(c.read());
                     assertThat(c.ended()).isTrue();
                     ended.countDown();
@@ -193,7 +193,7 @@ class RelayTest {
     @Test
     void the_client_receives_a_complete_large_response_before_the_close_of_the_broker() throws Exception {
         int size = 4_000_000;
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> c.send(BrokerResponses.echo(new Request(c.read()))));
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> c.send(BrokerResponses.echo(new Request(c.read()))));
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, size));
@@ -207,7 +207,7 @@ class RelayTest {
     @Test
     void the_client_receives_an_incomplete_response_before_the_close_of_the_broker() throws Exception {
         byte[] part = Arrays.copyOf(Frames.opaqueResponse(1, 1000), 500);
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.send(part);
                 });
@@ -222,7 +222,7 @@ class RelayTest {
 
     @Test
     void a_reset_by_the_broker_closes_the_client_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.reset();
                 });
@@ -238,7 +238,7 @@ class RelayTest {
     void a_response_with_a_wrong_correlation_id_closes_the_connection_and_is_logged() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
                 ScriptedBroker broker =
-                        ScriptedBroker.answering(request -> Frames.opaqueResponse(request.correlationId() + 1, 5));
+                        ScriptedBroker.responding(request -> Frames.opaqueResponse(request.correlationId() + 1, 5));
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 41, 1));
@@ -250,7 +250,7 @@ class RelayTest {
 
     @Test
     void a_response_without_a_request_closes_the_connection() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.send(Frames.opaqueResponse(9, 5));
                     c.ended();
                 });
@@ -265,7 +265,7 @@ class RelayTest {
     @Test
     void an_invalid_frame_size_closes_the_connection_and_is_logged() throws Exception {
         try (LogCapture log = LogCapture.of(Session.class);
-                ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+                ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int size : new int[] {-1, 0, 7, TestProxy.MAX_REQUEST_BYTES + 1, Integer.MAX_VALUE}) {
                 byte[] frame = Frames.opaqueRequest(API, 0, 1, 100);
@@ -282,7 +282,7 @@ class RelayTest {
 
     @Test
     void a_request_is_rejected_if_the_addresses_in_its_response_could_not_be_rewritten() throws Exception {
-        try (ScriptedBroker broker = ScriptedBroker.answering(BrokerResponses::echo);
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
             for (int version : new int[] {-1, 14, 99}) {
                 try (Wire client = proxy.connect()) {
@@ -302,7 +302,7 @@ class RelayTest {
     void a_large_request_is_streamed_with_little_memory() throws Exception {
         int size = 100_000_000;
         CompletableFuture<Long> received = new CompletableFuture<>();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     received.complete(countBytes(c, 12 + size, () -> {}));
                     c.send(Frames.opaqueResponse(1, 3));
                     c.ended();
@@ -322,7 +322,7 @@ class RelayTest {
     void a_large_response_is_streamed_with_little_memory() throws Exception {
         int size = 100_000_000;
         MemoryPeak peak = MemoryPeak.begin();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.send(headOf(Frames.opaqueResponse(1, 0), size));
                     sendBytes(c, size, peak);
@@ -341,7 +341,7 @@ class RelayTest {
         AtomicLong sent = new AtomicLong();
         int size = 400_000_000;
         MemoryPeak peak = MemoryPeak.begin();
-        try (ScriptedBroker broker = ScriptedBroker.playing(c -> {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.send(headOf(Frames.opaqueResponse(1, 0), size));
                     byte[] chunk = new byte[100_000];

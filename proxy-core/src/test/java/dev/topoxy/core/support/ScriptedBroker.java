@@ -43,17 +43,17 @@ public final class ScriptedBroker implements AutoCloseable {
         acceptor = start("scripted-broker", this::accept);
     }
 
-    public static ScriptedBroker playing(Script script) throws IOException {
+    public static ScriptedBroker withScript(Script script) throws IOException {
         return new ScriptedBroker(script, 0, new LinkedBlockingQueue<>());
     }
 
     /** Starts a broker whose socket buffers at most {@code receiveBuffer} unread bytes. */
-    public static ScriptedBroker narrow(int receiveBuffer, Script script) throws IOException {
+    public static ScriptedBroker withReceiveBuffer(int receiveBuffer, Script script) throws IOException {
         return new ScriptedBroker(script, receiveBuffer, new LinkedBlockingQueue<>());
     }
 
-    /** Starts a broker that responds to each request with the result of {@link Answers}. */
-    public static ScriptedBroker answering(Answers responses) throws IOException {
+    /** Starts a broker that responds to each request with the result of {@link Responder}. */
+    public static ScriptedBroker responding(Responder responses) throws IOException {
         BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
         return new ScriptedBroker(
                 connection -> {
@@ -71,7 +71,7 @@ public final class ScriptedBroker implements AutoCloseable {
 
     /** Returns the response to a request, or null to send none. */
     @FunctionalInterface
-    public interface Answers {
+    public interface Responder {
         byte @Nullable [] to(Request request);
     }
 
@@ -111,7 +111,7 @@ public final class ScriptedBroker implements AutoCloseable {
         }
     }
 
-    /** Returns the next request that an {@link #answering} broker has received on any connection. */
+    /** Returns the next request that an {@link #responding} broker has received on any connection. */
     public Request received() throws InterruptedException {
         byte[] frame = received.poll(20, TimeUnit.SECONDS);
         if (frame == null) {

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,14 +37,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** One group on a {@link ScriptedBroker} that treats topologies as brokers from 4.2 to 4.4 do. */
+/** One group on a {@link StubBroker} that treats topologies as brokers from 4.2 to 4.4 do. */
 final class SimulatedCoordinator {
 
     static final int EPOCH = 7;
 
     private static final int PARTITIONS = 4;
 
-    final ScriptedBroker broker = ScriptedBroker.kafka43();
+    final StubBroker broker = StubBroker.kafka43();
     final Set<String> members = new LinkedHashSet<>();
     Optional<StreamsGroupHeartbeatRequestData.Topology> topology = Optional.empty();
 
@@ -70,12 +70,12 @@ final class SimulatedCoordinator {
         broker.supports(ApiKeys.JOIN_GROUP, 0, 9);
         broker.supports(ApiKeys.METADATA, 0, 13);
         broker.supports(ApiKeys.LIST_OFFSETS, 1, 10);
-        broker.answer(ApiKeys.METADATA, this::metadata);
-        broker.answer(ApiKeys.LIST_OFFSETS, this::listOffsets);
-        broker.answer(ApiKeys.STREAMS_GROUP_HEARTBEAT, this::heartbeat);
-        broker.answer(ApiKeys.JOIN_GROUP, this::joinGroup);
-        broker.answer(ApiKeys.STREAMS_GROUP_DESCRIBE, this::describe);
-        broker.answer(ApiKeys.DESCRIBE_GROUPS, this::describeClassic);
+        broker.respond(ApiKeys.METADATA, this::metadata);
+        broker.respond(ApiKeys.LIST_OFFSETS, this::listOffsets);
+        broker.respond(ApiKeys.STREAMS_GROUP_HEARTBEAT, this::heartbeat);
+        broker.respond(ApiKeys.JOIN_GROUP, this::joinGroup);
+        broker.respond(ApiKeys.STREAMS_GROUP_DESCRIBE, this::describe);
+        broker.respond(ApiKeys.DESCRIBE_GROUPS, this::describeClassic);
     }
 
     private StreamsGroupHeartbeatResponseData heartbeat(StreamsGroupHeartbeatRequestData request) {

@@ -3,7 +3,7 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.support.Frames;
+import dev.topoxy.filters.support.RecordedFrames;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,10 +25,10 @@ class DescriptionCodecTest {
 
     @Test
     void the_description_of_a_real_application_is_returned_like_from_a_native_broker() {
-        TopologyDescription pushed = Frames.request(
+        TopologyDescription pushed = RecordedFrames.request(
                         "broker-4.4.0-push.key93-v0-req.hex", new StreamsGroupTopologyDescriptionUpdateRequestData(), 0)
                 .topologyDescription();
-        StreamsGroupDescribeResponseData.TopologyDescription described = Frames.response(
+        StreamsGroupDescribeResponseData.TopologyDescription described = RecordedFrames.response(
                         "broker-4.4.0-describe.key89-v1-resp.hex", new StreamsGroupDescribeResponseData(), 1)
                 .groups()
                 .get(0)

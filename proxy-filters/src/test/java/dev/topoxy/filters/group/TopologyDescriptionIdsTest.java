@@ -2,7 +2,7 @@ package dev.topoxy.filters.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.support.Frames;
+import dev.topoxy.filters.support.RecordedFrames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,8 +20,8 @@ class TopologyDescriptionIdsTest {
     @Test
     void a_join_and_the_description_of_its_group_result_in_the_same_id() {
         StreamsGroupHeartbeatRequestData join =
-                Frames.request("broker-4.3.1-join.key88-v0-req.hex", new StreamsGroupHeartbeatRequestData(), 0);
-        DescribedGroup described = Frames.response(
+                RecordedFrames.request("broker-4.3.1-join.key88-v0-req.hex", new StreamsGroupHeartbeatRequestData(), 0);
+        DescribedGroup described = RecordedFrames.response(
                         "broker-4.3.1-describe.key89-v0-resp.hex", new StreamsGroupDescribeResponseData(), 0)
                 .groups()
                 .get(0);

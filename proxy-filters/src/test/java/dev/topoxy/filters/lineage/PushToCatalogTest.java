@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.plugin.PluginListener;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.StreamsGroup;
 import dev.topoxy.filters.topology.TopologyDescriptionFilters;
@@ -22,7 +22,7 @@ class PushToCatalogTest {
 
     @Test
     void a_pushed_description_reaches_the_catalog() throws Exception {
-        var broker = ScriptedBroker.kafka43();
+        var broker = StubBroker.kafka43();
         var group = new StreamsGroup("g1").on(broker);
         try (var catalog = new FakeCatalog();
                 var filters = TopologyDescriptionFilters.create(

@@ -22,16 +22,16 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** A client connection to a {@link ScriptedBroker} through filters. */
+/** A client connection to a {@link StubBroker} through filters. */
 public final class ScriptedConnection implements ClientConnection {
 
     public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
-    private final ScriptedBroker broker;
+    private final StubBroker broker;
     private final List<Filter<?, ?>> filters;
     private String clientId = "app-1";
 
-    public ScriptedConnection(ScriptedBroker broker, FilterFactory factory) {
+    public ScriptedConnection(StubBroker broker, FilterFactory factory) {
         this.broker = broker;
         this.filters = factory.create(this);
     }
@@ -54,12 +54,12 @@ public final class ScriptedConnection implements ClientConnection {
     public <R extends ApiMessage> CompletableFuture<R> send(ApiMessage request, int version) {
         ApiKeys api = ApiKeys.forId(request.apiKey());
         Filter<ApiMessage, R> filter = serving(api);
-        ApiMessage arrived = ScriptedBroker.reread(request, api.messageType.newRequest(), (short) version);
+        ApiMessage arrived = StubBroker.reread(request, api.messageType.newRequest(), (short) version);
         if (size(request, version) > filter.maxRequestBytes()) {
             return sendOversized(request, version, Integer.MAX_VALUE);
         }
         return filter.handle(arrived, new ScriptedCall(api, (short) version)).thenApply(response ->
-                (R) ScriptedBroker.reread(response, api.messageType.newResponse(), (short) version));
+                (R) StubBroker.reread(response, api.messageType.newResponse(), (short) version));
     }
 
     /** Sends a request of which the proxy only keeps the first bytes. */

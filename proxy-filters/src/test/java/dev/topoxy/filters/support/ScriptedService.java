@@ -17,11 +17,11 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 public final class ScriptedService implements TopologyDescriptionService {
 
     public final Map<TopologyVersion, StreamsGroupTopologyDescription> stored = new HashMap<>();
-    public final List<TopologyVersion> asked = new ArrayList<>();
+    public final List<TopologyVersion> pushChecks = new ArrayList<>();
     public final List<String> seen = new ArrayList<>();
     public final List<String> deleted = new ArrayList<>();
 
-    public Function<TopologyVersion, Boolean> wants = topology -> !stored.containsKey(topology);
+    public Function<TopologyVersion, Boolean> requiresPush = topology -> !stored.containsKey(topology);
     public Function<TopologyVersion, CompletableFuture<Void>> set = topology -> CompletableFuture.completedFuture(null);
     public Function<TopologyVersion, CompletableFuture<Optional<StreamsGroupTopologyDescription>>> get =
             topology -> CompletableFuture.completedFuture(Optional.ofNullable(stored.get(topology)));
@@ -36,8 +36,8 @@ public final class ScriptedService implements TopologyDescriptionService {
 
     @Override
     public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        asked.add(topology);
-        return wants.apply(topology);
+        pushChecks.add(topology);
+        return requiresPush.apply(topology);
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 
-/** A streams group on a {@link ScriptedBroker}. Creates requests of its members and responses of the broker. */
+/** A streams group on a {@link StubBroker}. Creates requests of its members and responses of the broker. */
 public final class StreamsGroup {
 
     private static final int READ_AND_DESCRIBE = 264;
@@ -39,8 +39,8 @@ public final class StreamsGroup {
     }
 
     /** Makes the broker return this group for all group ids. */
-    public StreamsGroup on(ScriptedBroker broker) {
-        broker.answer(
+    public StreamsGroup on(StubBroker broker) {
+        broker.respond(
                 ApiKeys.DESCRIBE_GROUPS,
                 (DescribeGroupsRequestData request) -> new DescribeGroupsResponseData()
                         .setGroups(List.of(new DescribeGroupsResponseData.DescribedGroup()
@@ -51,13 +51,13 @@ public final class StreamsGroup {
                                         describeGroupsError == Errors.NONE
                                                 ? authorizedOperations
                                                 : Integer.MIN_VALUE))));
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_DESCRIBE,
                 (StreamsGroupDescribeRequestData request) -> new StreamsGroupDescribeResponseData()
                         .setGroups(request.groupIds().stream()
                                 .map(each -> describeError == Errors.NONE ? described(each) : notDescribed(each))
                                 .toList()));
-        broker.answer(ApiKeys.STREAMS_GROUP_HEARTBEAT, (StreamsGroupHeartbeatRequestData request) -> {
+        broker.respond(ApiKeys.STREAMS_GROUP_HEARTBEAT, (StreamsGroupHeartbeatRequestData request) -> {
             if (describeError == Errors.GROUP_ID_NOT_FOUND && request.topology() != null) {
                 describeError = Errors.NONE;
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -52,7 +52,7 @@ class PushTelemetryFilterTest {
             share,
             listener,
             System::nanoTime);
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final ScriptedConnection connection = new ScriptedConnection(
             broker,
             client -> List.of(
@@ -62,7 +62,7 @@ class PushTelemetryFilterTest {
     @BeforeEach
     void allowAllGroups() {
         broker.supports(ApiKeys.HEARTBEAT, 0, 4);
-        broker.answer(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.NOT_COORDINATOR));
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.NOT_COORDINATOR));
     }
 
     @AfterEach
@@ -95,7 +95,7 @@ class PushTelemetryFilterTest {
 
     @Test
     void metrics_for_a_group_that_the_client_may_not_read_are_ignored_without_an_error() throws InterruptedException {
-        broker.answer(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.GROUP_AUTHORIZATION_FAILED));
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.GROUP_AUTHORIZATION_FAILED));
 
         assertThat(push("shop", telemetry.subscription().id())).isEqualTo(Errors.NONE);
 

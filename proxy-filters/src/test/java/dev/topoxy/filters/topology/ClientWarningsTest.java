@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.topoxy.filters.TopologyDescriptionSettings;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -24,7 +24,7 @@ class ClientWarningsTest {
         lines.start();
         logger.addAppender(lines);
         try {
-            ScriptedBroker broker = ScriptedBroker.kafka43();
+            StubBroker broker = StubBroker.kafka43();
             StreamsGroup group = new StreamsGroup("g\n1").on(broker);
             ScriptedConnection connection = new ScriptedConnection(
                     broker,

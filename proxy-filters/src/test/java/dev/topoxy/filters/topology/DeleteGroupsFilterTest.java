@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.plugin.TopologyVersion;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class DeleteGroupsFilterTest {
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("gone").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final TopologyDescriptionFilters filters =
@@ -32,7 +32,7 @@ class DeleteGroupsFilterTest {
 
     @BeforeEach
     void deleteSomeGroups() {
-        broker.answer(ApiKeys.DELETE_GROUPS, (DeleteGroupsRequestData request) -> {
+        broker.respond(ApiKeys.DELETE_GROUPS, (DeleteGroupsRequestData request) -> {
             DeletableGroupResultCollection results = new DeletableGroupResultCollection();
             for (String id : request.groupsNames()) {
                 Errors error = id.startsWith("gone") ? Errors.NONE : Errors.NON_EMPTY_GROUP;

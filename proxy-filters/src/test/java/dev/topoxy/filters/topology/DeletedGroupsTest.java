@@ -7,7 +7,7 @@ import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.plugin.DeletedGroupsService;
 import dev.topoxy.filters.store.MemoryTopologyStore;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -41,7 +41,7 @@ class DeletedGroupsTest {
     private static final byte NOT_STORED = 1;
     private static final byte AVAILABLE = 3;
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final AtomicLong now = new AtomicLong();
@@ -141,7 +141,7 @@ class DeletedGroupsTest {
     void members_that_join_concurrently_do_not_delete_the_first_description() {
         group.delete();
         CompletableFuture<StreamsGroupDescribeResponseData> late = new CompletableFuture<>();
-        broker.answerLater(ApiKeys.STREAMS_GROUP_DESCRIBE, late);
+        broker.respondLater(ApiKeys.STREAMS_GROUP_DESCRIBE, late);
         ScriptedConnection other = new ScriptedConnection(broker, filters);
         CompletableFuture<StreamsGroupHeartbeatResponseData> second = other.send(group.join("m3"), 1);
         assertThat(second).isNotDone();
@@ -162,7 +162,7 @@ class DeletedGroupsTest {
     void deleting_a_group_that_no_longer_exists_deletes_its_description() {
         DeletableGroupResultCollection results = new DeletableGroupResultCollection();
         results.add(new DeletableGroupResult().setGroupId("orders").setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
-        broker.answer(
+        broker.respond(
                 ApiKeys.DELETE_GROUPS,
                 (DeleteGroupsRequestData request) -> new DeleteGroupsResponseData().setResults(results));
         var unused = connection

@@ -9,7 +9,7 @@ import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.DescriptionCodec;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 class DescribeFilterTest {
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final ScriptedConnection connection = new ScriptedConnection(
@@ -114,7 +114,7 @@ class DescribeFilterTest {
 
     @Test
     void a_group_without_a_topology_has_no_description() {
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_DESCRIBE,
                 (StreamsGroupDescribeRequestData request) -> new StreamsGroupDescribeResponseData()
                         .setGroups(List.of(new DescribedGroup().setGroupId("g1"))));
@@ -244,7 +244,7 @@ class DescribeFilterTest {
 
     @Test
     void groups_get_a_retriable_error_if_the_response_of_the_broker_is_too_large() {
-        broker.answer(ApiKeys.STREAMS_GROUP_DESCRIBE, (StreamsGroupDescribeRequestData request) -> {
+        broker.respond(ApiKeys.STREAMS_GROUP_DESCRIBE, (StreamsGroupDescribeRequestData request) -> {
             if (request.groupIds().size() > 3) {
                 throw new CoordinatorLoadInProgressException("too large");
             }

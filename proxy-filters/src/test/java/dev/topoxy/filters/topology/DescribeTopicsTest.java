@@ -3,7 +3,7 @@ package dev.topoxy.filters.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.DescribeTopics;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -35,7 +35,7 @@ class DescribeTopicsTest {
     private static final byte NOT_STORED = 1;
     private static final byte AVAILABLE = 3;
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
 
@@ -55,7 +55,7 @@ class DescribeTopicsTest {
     }
 
     private void broker(String denied, Errors otherwise) {
-        broker.<MetadataRequestData>answer(ApiKeys.METADATA, request -> {
+        broker.<MetadataRequestData>respond(ApiKeys.METADATA, request -> {
             MetadataResponseData response = new MetadataResponseData();
             request.topics()
                     .forEach(topic -> response.topics()
@@ -106,7 +106,7 @@ class DescribeTopicsTest {
 
     @Test
     void a_topic_that_is_missing_from_the_metadata_response_counts_as_denied() {
-        broker.answer(ApiKeys.METADATA, request -> new MetadataResponseData());
+        broker.respond(ApiKeys.METADATA, request -> new MetadataResponseData());
         assertThat(status(DescribeTopics.AUTHORIZED)).isEqualTo(NOT_STORED);
     }
 

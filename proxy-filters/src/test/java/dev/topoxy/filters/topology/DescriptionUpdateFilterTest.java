@@ -6,7 +6,7 @@ import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.DescriptionCodec;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class DescriptionUpdateFilterTest {
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
     private ScriptedConnection connection = connection(TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
@@ -59,7 +59,7 @@ class DescriptionUpdateFilterTest {
     @Test
     void permissions_are_requested_in_the_only_version_that_supports_streams_groups() {
         assertResponse(group.push("m1"), Errors.NONE, null);
-        ScriptedBroker.Received check = broker.received(ApiKeys.DESCRIBE_GROUPS).get(0);
+        StubBroker.Received check = broker.received(ApiKeys.DESCRIBE_GROUPS).get(0);
         assertThat(check.version()).isEqualTo((short) 5);
         assertThat(((DescribeGroupsRequestData) check.body()).includeAuthorizedOperations())
                 .isTrue();
@@ -90,7 +90,7 @@ class DescriptionUpdateFilterTest {
         heartbeat(group.join("m1"));
         group.describeGroupsError = Errors.GROUP_AUTHORIZATION_FAILED;
         group.describeError = Errors.GROUP_AUTHORIZATION_FAILED;
-        broker.answer(ApiKeys.STREAMS_GROUP_HEARTBEAT, (StreamsGroupHeartbeatRequestData request) -> {
+        broker.respond(ApiKeys.STREAMS_GROUP_HEARTBEAT, (StreamsGroupHeartbeatRequestData request) -> {
             assertThat(request.memberId()).isEmpty();
             return new StreamsGroupHeartbeatResponseData()
                     .setErrorCode(Errors.INVALID_REQUEST.code())
@@ -177,7 +177,7 @@ class DescriptionUpdateFilterTest {
         assertResponse(group.push("m1"), Errors.UNKNOWN_MEMBER_ID, "Member m1 is not a member of group g1.");
 
         heartbeat(group.join("m1"));
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) -> new StreamsGroupHeartbeatResponseData()
                         .setErrorCode(Errors.UNKNOWN_MEMBER_ID.code())
@@ -368,7 +368,7 @@ class DescriptionUpdateFilterTest {
 
     private void denyAll() {
         group.describeGroupsError = Errors.GROUP_AUTHORIZATION_FAILED;
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) -> new StreamsGroupHeartbeatResponseData()
                         .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())

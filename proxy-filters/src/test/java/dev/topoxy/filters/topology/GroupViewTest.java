@@ -8,7 +8,7 @@ import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.group.PartialTopology;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -49,7 +49,7 @@ class GroupViewTest {
         }
     };
     private long now;
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
 
@@ -65,7 +65,7 @@ class GroupViewTest {
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     GroupViewTest() {
-        service.wants = topology -> false;
+        service.requiresPush = topology -> false;
     }
 
     private void send(ApiMessage request, int version) {
@@ -103,7 +103,7 @@ class GroupViewTest {
 
     @Test
     void a_requested_push_is_displayed_until_it_is_stored() {
-        service.wants = topology -> true;
+        service.requiresPush = topology -> true;
         send(group.join("m1"), 1);
         now += Duration.ofSeconds(2).toNanos();
         assertThat(view().sinceRequest()).contains(Duration.ofSeconds(2));

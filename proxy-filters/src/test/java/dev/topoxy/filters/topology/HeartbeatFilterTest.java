@@ -11,7 +11,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.store.GroupDocument;
 import dev.topoxy.filters.store.GroupSummary;
 import dev.topoxy.filters.store.TopologyHistory;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 class HeartbeatFilterTest {
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final TopologyDescriptionFilters filters =
@@ -45,7 +45,7 @@ class HeartbeatFilterTest {
     void both_versions_of_heartbeats_are_offered_if_the_broker_supports_the_api() {
         Filter<?, ?> filter = connection.filter(ApiKeys.STREAMS_GROUP_HEARTBEAT);
         assertThat(filter.offer(broker.apis())).contains(ApiVersionRange.of(0, 1));
-        assertThat(filter.offer(ScriptedBroker.kafka44().apis())).contains(ApiVersionRange.of(0, 1));
+        assertThat(filter.offer(StubBroker.kafka44().apis())).contains(ApiVersionRange.of(0, 1));
         assertThat(filter.offer(new BrokerApis(Map.of()))).isEmpty();
     }
 
@@ -91,7 +91,7 @@ class HeartbeatFilterTest {
 
     @Test
     void the_response_of_an_older_broker_is_converted_for_a_newer_client() {
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) ->
                         StreamsGroup.accepted(request, List.of()).setAcceptableRecoveryLagLegacy(10_000));
@@ -103,7 +103,7 @@ class HeartbeatFilterTest {
 
     @Test
     void a_member_gets_the_default_task_offset_interval_of_newer_brokers() {
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) -> StreamsGroup.accepted(request, List.of())
                         .setMemberEpoch(request.memberEpoch())
@@ -117,9 +117,9 @@ class HeartbeatFilterTest {
     @Test
     void a_push_is_requested_after_a_join_until_the_plugin_has_the_description() {
         assertThat(send(group.join("m1"), 1).topologyDescriptionRequired()).isTrue();
-        assertThat(service.asked).containsExactly(group.topology());
+        assertThat(service.pushChecks).containsExactly(group.topology());
 
-        service.wants = topology -> false;
+        service.requiresPush = topology -> false;
         assertThat(send(group.heartbeat("m1"), 1).topologyDescriptionRequired()).isFalse();
     }
 
@@ -171,7 +171,7 @@ class HeartbeatFilterTest {
     @Test
     void the_topology_is_learned_from_an_older_client_but_no_push_is_requested_from_it() {
         send(group.join("m1"), 0);
-        assertThat(service.asked).isEmpty();
+        assertThat(service.pushChecks).isEmpty();
         assertThat(send(group.heartbeat("m2"), 1).topologyDescriptionRequired()).isTrue();
         assertThat(broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).isEmpty();
     }
@@ -198,13 +198,13 @@ class HeartbeatFilterTest {
                         .topologyDescriptionRequired())
                 .isTrue();
         assertThat(broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).hasSize(1);
-        assertThat(service.asked).containsOnly(group.topology());
+        assertThat(service.pushChecks).containsOnly(group.topology());
     }
 
     @Test
     void heartbeats_do_not_wait_while_another_connection_describes_the_group() {
         CompletableFuture<StreamsGroupDescribeResponseData> late = new CompletableFuture<>();
-        broker.answerLater(ApiKeys.STREAMS_GROUP_DESCRIBE, late);
+        broker.respondLater(ApiKeys.STREAMS_GROUP_DESCRIBE, late);
         CompletableFuture<StreamsGroupHeartbeatResponseData> first = connection.send(group.heartbeat("m1"), 1);
         ScriptedConnection other = new ScriptedConnection(broker, filters);
         CompletableFuture<StreamsGroupHeartbeatResponseData> second = other.send(group.heartbeat("m2"), 1);
@@ -227,7 +227,7 @@ class HeartbeatFilterTest {
 
     @Test
     void a_describe_that_could_not_be_sent_is_retried_by_another_connection() {
-        ScriptedBroker withoutDescribe = new ScriptedBroker();
+        StubBroker withoutDescribe = new StubBroker();
         group.on(withoutDescribe);
         withoutDescribe.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
         TopologyDescriptionFilters filters =
@@ -243,12 +243,12 @@ class HeartbeatFilterTest {
     @Test
     void no_push_is_requested_from_leaving_members_or_after_a_rejected_heartbeat() {
         send(group.join("m1"), 1);
-        service.asked.clear();
+        service.pushChecks.clear();
         assertThat(send(group.heartbeat("m1").setMemberEpoch(-1), 1).topologyDescriptionRequired())
                 .isFalse();
         assertThat(send(group.heartbeat("m1").setMemberEpoch(-2), 1).topologyDescriptionRequired())
                 .isFalse();
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) -> new StreamsGroupHeartbeatResponseData()
                         .setErrorCode(Errors.FENCED_MEMBER_EPOCH.code())
@@ -256,25 +256,25 @@ class HeartbeatFilterTest {
         StreamsGroupHeartbeatResponseData fenced = send(group.heartbeat("m1"), 1);
         assertThat(fenced.errorCode()).isEqualTo(Errors.FENCED_MEMBER_EPOCH.code());
         assertThat(fenced.topologyDescriptionRequired()).isFalse();
-        assertThat(service.asked).isEmpty();
+        assertThat(service.pushChecks).isEmpty();
     }
 
     @Test
     void no_push_is_requested_from_a_member_with_a_stale_topology() {
         send(group.join("m1"), 1);
-        service.asked.clear();
-        broker.answer(
+        service.pushChecks.clear();
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) ->
                         StreamsGroup.accepted(request, List.of(StreamsGroup.staleTopology())));
         StreamsGroup old = new StreamsGroup("orders");
         old.sourceTopic = "older";
         assertThat(send(old.join("m2"), 1).topologyDescriptionRequired()).isFalse();
-        assertThat(service.asked).isEmpty();
+        assertThat(service.pushChecks).isEmpty();
 
         group.on(broker);
         send(group.heartbeat("m1"), 1);
-        assertThat(service.asked).containsExactly(group.topology());
+        assertThat(service.pushChecks).containsExactly(group.topology());
     }
 
     @Test
@@ -292,7 +292,7 @@ class HeartbeatFilterTest {
 
     @Test
     void a_failing_plugin_does_not_affect_heartbeats() {
-        service.wants = topology -> {
+        service.requiresPush = topology -> {
             throw new IllegalStateException("plugin\nbroken");
         };
         StreamsGroupHeartbeatResponseData response = send(group.join("m1"), 1);
@@ -303,7 +303,7 @@ class HeartbeatFilterTest {
 
     @Test
     void a_heartbeat_fails_if_the_broker_disconnects() {
-        broker.answerLater(ApiKeys.STREAMS_GROUP_HEARTBEAT, CompletableFuture.failedFuture(new DisconnectException()));
+        broker.respondLater(ApiKeys.STREAMS_GROUP_HEARTBEAT, CompletableFuture.failedFuture(new DisconnectException()));
         assertThatThrownBy(() -> send(group.heartbeat("m1"), 1)).hasRootCauseInstanceOf(DisconnectException.class);
     }
 
@@ -312,11 +312,11 @@ class HeartbeatFilterTest {
         send(group.join("m1"), 1);
         group.sourceTopic = "other";
         send(group.join("m1"), 1);
-        assertThat(service.asked).hasSize(2).doesNotHaveDuplicates();
+        assertThat(service.pushChecks).hasSize(2).doesNotHaveDuplicates();
     }
 
     private void respondWithStatus(List<StreamsGroupHeartbeatResponseData.Status> status) {
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) -> StreamsGroup.accepted(request, status));
     }

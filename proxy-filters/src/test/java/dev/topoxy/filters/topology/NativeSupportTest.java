@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.NativeMode;
 import dev.topoxy.filters.description.DescriptionCodec;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class NativeSupportTest {
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka44();
+    private final StubBroker broker = StubBroker.kafka44();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final AtomicLong now = new AtomicLong();
@@ -67,13 +67,13 @@ class NativeSupportTest {
     void heartbeats_to_a_native_broker_without_a_plugin_are_not_changed() {
         ScriptedConnection connection = connection(NativeMode.AUTO);
         respondToPushes(Errors.UNSUPPORTED_VERSION);
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) ->
                         StreamsGroup.accepted(request, List.of()).setAcceptableRecoveryLag(10_000));
         var request = group.heartbeat("m1").setTaskOffsets(List.of(new TaskOffset().setSubtopologyId("0")));
         assertThat(heartbeat(connection, request, 1).acceptableRecoveryLag()).isEqualTo(10_000);
-        ScriptedBroker.Received arrived =
+        StubBroker.Received arrived =
                 broker.received(ApiKeys.STREAMS_GROUP_HEARTBEAT).get(0);
         assertThat(arrived.version()).isEqualTo((short) 1);
         assertThat(((StreamsGroupHeartbeatRequestData) arrived.body()).taskOffsets())
@@ -84,12 +84,12 @@ class NativeSupportTest {
     void responses_of_a_broker_with_a_plugin_are_not_changed() {
         ScriptedConnection connection = connection(NativeMode.AUTO);
         respondToPushes(Errors.INVALID_REQUEST);
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) ->
                         StreamsGroup.accepted(request, List.of()).setTopologyDescriptionRequired(true));
         TopologyDescription brokers = new TopologyDescription();
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_DESCRIBE,
                 (StreamsGroupDescribeRequestData request) -> new StreamsGroupDescribeResponseData()
                         .setGroups(List.of(new DescribedGroup()
@@ -99,7 +99,7 @@ class NativeSupportTest {
                                 .setAssignorName("sticky"))));
         DeletableGroupResultCollection deleted = new DeletableGroupResultCollection();
         deleted.add(new DeletableGroupResult().setGroupId("g1"));
-        broker.answer(
+        broker.respond(
                 ApiKeys.DELETE_GROUPS,
                 (DeleteGroupsRequestData request) -> new DeleteGroupsResponseData().setResults(deleted));
 
@@ -114,7 +114,7 @@ class NativeSupportTest {
                 .send(new DeleteGroupsRequestData().setGroupsNames(List.of("g1")), 3)
                 .join();
 
-        assertThat(service.asked).isEmpty();
+        assertThat(service.pushChecks).isEmpty();
         assertThat(service.stored).isEmpty();
         assertThat(service.deleted).as("descriptions stored before the upgrade").containsExactly("g1");
         assertThat(probes()).hasSize(2);
@@ -176,7 +176,7 @@ class NativeSupportTest {
     void concurrent_requests_share_one_probe() {
         ScriptedConnection connection = connection(NativeMode.AUTO);
         CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> late = new CompletableFuture<>();
-        broker.answerLater(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, late);
+        broker.respondLater(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, late);
         CompletableFuture<StreamsGroupHeartbeatResponseData> first = connection.send(group.join("m1"), 1);
         CompletableFuture<StreamsGroupHeartbeatResponseData> second = connection.send(group.heartbeat("m1"), 1);
         late.complete(new StreamsGroupTopologyDescriptionUpdateResponseData()
@@ -197,7 +197,7 @@ class NativeSupportTest {
                         .maxRequestBytes())
                 .isEqualTo(Integer.MAX_VALUE);
 
-        ScriptedBroker old = ScriptedBroker.kafka43();
+        StubBroker old = StubBroker.kafka43();
         group.on(old);
         assertThat(heartbeat(connection(NativeMode.NEVER, old), group.join("m1"), 1)
                         .topologyDescriptionRequired())
@@ -207,11 +207,11 @@ class NativeSupportTest {
     @Test
     void in_the_mode_always_proxy_the_proxy_decides_whether_a_push_is_required() {
         ScriptedConnection connection = connection(NativeMode.ALWAYS_PROXY);
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 (StreamsGroupHeartbeatRequestData request) ->
                         StreamsGroup.accepted(request, List.of()).setTopologyDescriptionRequired(true));
-        service.wants = topology -> false;
+        service.requiresPush = topology -> false;
         assertThat(heartbeat(connection, group.join("m1"), 1).topologyDescriptionRequired())
                 .isFalse();
         assertThat(push(connection).errorCode()).isZero();
@@ -227,7 +227,7 @@ class NativeSupportTest {
     }
 
     private void respondToPushes(Errors error) {
-        broker.answer(
+        broker.respond(
                 ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                 (StreamsGroupTopologyDescriptionUpdateRequestData request) ->
                         new StreamsGroupTopologyDescriptionUpdateResponseData().setErrorCode(error.code()));
@@ -240,7 +240,7 @@ class NativeSupportTest {
     }
 
     private StreamsGroupDescribeRequestData lastDescribe() {
-        List<ScriptedBroker.Received> all = broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE);
+        List<StubBroker.Received> all = broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE);
         return (StreamsGroupDescribeRequestData) all.get(all.size() - 1).body();
     }
 
@@ -248,7 +248,7 @@ class NativeSupportTest {
         return connection(mode, broker);
     }
 
-    private ScriptedConnection connection(NativeMode mode, ScriptedBroker broker) {
+    private ScriptedConnection connection(NativeMode mode, StubBroker broker) {
         return new ScriptedConnection(broker, TestFilters.create(service, TestFilters.settings(mode), now::get));
     }
 

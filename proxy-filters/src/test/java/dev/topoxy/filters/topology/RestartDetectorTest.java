@@ -12,7 +12,7 @@ import dev.topoxy.filters.plugin.PluginListener;
 import dev.topoxy.filters.plugin.PluginLoadException;
 import dev.topoxy.filters.store.DescriptionVersion;
 import dev.topoxy.filters.store.GroupDocument;
-import dev.topoxy.filters.support.ScriptedBroker;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.StreamsGroup;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
@@ -51,7 +51,7 @@ class RestartDetectorTest {
 
     private static final String NOT_STORED = "status 1";
 
-    private final ScriptedBroker broker = ScriptedBroker.kafka43();
+    private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final List<TopologyDescriptionFilters> opened = new ArrayList<>();
 

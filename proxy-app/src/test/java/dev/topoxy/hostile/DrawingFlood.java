@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Requests all representations of large descriptions from the admin port at the same time. */
-final class Drawings implements Attack {
+final class DrawingFlood implements Attack {
 
     private static final int GROUPS = 4;
 

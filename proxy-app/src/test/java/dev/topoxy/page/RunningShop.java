@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.Topology;
 
 /** The applications of a shop with constant load, behind a proxy that serves the web page. */
-final class Shop implements AutoCloseable {
+final class RunningShop implements AutoCloseable {
 
     /** Name of the cluster with the applications. A second cluster, "empty", has none. */
     static final String CLUSTER = "prod-eu";
@@ -38,7 +38,7 @@ final class Shop implements AutoCloseable {
     private final Random random = new Random(1);
     private final AtomicLong pauseNanos = new AtomicLong();
 
-    private Shop(KafkaCluster cluster, ProxyProcess proxy, String page) {
+    private RunningShop(KafkaCluster cluster, ProxyProcess proxy, String page) {
         this.proxy = proxy;
         this.page = page;
         this.producer = new KafkaProducer<>(
@@ -50,7 +50,7 @@ final class Shop implements AutoCloseable {
      *
      * @param recordsPerTick number of payments in a tenth of a second; the other topics get fewer records
      */
-    static Shop open(KafkaCluster cluster, Path directory, int recordsPerTick) throws IOException {
+    static RunningShop open(KafkaCluster cluster, Path directory, int recordsPerTick) throws IOException {
         cluster.createTopics(PARTITIONS, ShopTopologies.INPUTS.toArray(String[]::new));
         cluster.createTopics(PARTITIONS, ShopTopologies.OUTPUTS.toArray(String[]::new));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -62,7 +62,7 @@ final class Shop implements AutoCloseable {
                                 "empty", cluster.bootstrap(), "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS))
                         + "admin:\n  listen: " + admin + "\n");
         ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
-        Shop shop = new Shop(cluster, proxy, "http://" + admin + "/");
+        RunningShop shop = new RunningShop(cluster, proxy, "http://" + admin + "/");
         shop.load.scheduleAtFixedRate(() -> shop.produce(recordsPerTick), 0, TICK_MS, TimeUnit.MILLISECONDS);
         return shop;
     }

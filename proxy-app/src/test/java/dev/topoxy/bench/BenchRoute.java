@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A route from clients to the broker. */
-interface Route extends AutoCloseable {
+interface BenchRoute extends AutoCloseable {
 
     /** Returns the name for reports. */
     String name();

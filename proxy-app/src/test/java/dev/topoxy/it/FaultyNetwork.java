@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * clients -> links -> proxy -> links -> brokers
  * </pre>
  */
-final class FaultyStage implements AutoCloseable {
+final class FaultyNetwork implements AutoCloseable {
 
     private static final int MAX_REQUEST_BYTES = 100 << 20;
     private static final TcpTimeouts TCP =
@@ -63,7 +63,7 @@ final class FaultyStage implements AutoCloseable {
     private final long socketsBefore;
     private final long timersBefore;
 
-    FaultyStage(KafkaCluster cluster) throws Exception {
+    FaultyNetwork(KafkaCluster cluster) throws Exception {
         for (KafkaBroker broker : cluster.brokers()) {
             toBrokers.add(FaultyLink.before(broker));
         }

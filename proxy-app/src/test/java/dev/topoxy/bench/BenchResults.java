@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The results of a run, and results of other workloads from previous runs. */
-final class Samples {
+final class BenchResults {
 
     private static final String HEADER = "workload,run,subject,round,metric,value";
     private static final Pattern ROW = Pattern.compile("([^,]*),\"([^\"]*)\",\"([^\"]*)\",(\\d+),([^,]*),([^,]*)");
@@ -43,7 +43,7 @@ final class Samples {
      *
      * @param run summary of the run for reports
      */
-    Samples(String run) {
+    BenchResults(String run) {
         this.run = run;
     }
 
@@ -68,7 +68,7 @@ final class Samples {
                         row.group(1),
                         row.group(3),
                         Integer.parseInt(row.group(4)),
-                        Metric.of(row.group(5)),
+                        BenchMetric.of(row.group(5)),
                         Double.parseDouble(row.group(6)));
                 add(sample, row.group(2));
             }
@@ -105,12 +105,12 @@ final class Samples {
         return of(workload).map(Sample::subject).distinct().toList();
     }
 
-    List<Metric> metrics(String workload) {
+    List<BenchMetric> metrics(String workload) {
         return of(workload).map(Sample::metric).distinct().sorted().toList();
     }
 
     /** Summarizes the counted rounds. */
-    Optional<Spread> spread(String workload, String subject, Metric metric) {
+    Optional<Spread> spread(String workload, String subject, BenchMetric metric) {
         return Spread.of(of(workload)
                 .filter(sample -> sample.round() > 0 && sample.subject().equals(subject) && sample.metric() == metric)
                 .mapToDouble(Sample::value)
@@ -118,7 +118,7 @@ final class Samples {
     }
 
     /** Summarizes the ratio between two subjects, computed for each round. */
-    Optional<Spread> ratio(String workload, String subject, String other, Metric metric) {
+    Optional<Spread> ratio(String workload, String subject, String other, BenchMetric metric) {
         return Spread.of(of(workload)
                 .filter(sample -> sample.round() > 0 && sample.subject().equals(subject) && sample.metric() == metric)
                 .flatMap(sample -> value(workload, other, metric, sample.round()).stream()
@@ -128,7 +128,7 @@ final class Samples {
                 .toArray());
     }
 
-    private OptionalDouble value(String workload, String subject, Metric metric, int round) {
+    private OptionalDouble value(String workload, String subject, BenchMetric metric, int round) {
         return of(workload)
                 .filter(sample ->
                         sample.round() == round && sample.subject().equals(subject) && sample.metric() == metric)

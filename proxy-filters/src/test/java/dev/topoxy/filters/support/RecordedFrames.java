@@ -12,9 +12,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /** Frames captured between released clients and brokers, read from the test resources. */
-public final class Frames {
+public final class RecordedFrames {
 
-    private Frames() {}
+    private RecordedFrames() {}
 
     public static <M extends ApiMessage> M request(String name, M body, int version) {
         ByteBufferAccessor frame = frame(name);
@@ -31,7 +31,7 @@ public final class Frames {
     }
 
     private static ByteBufferAccessor frame(String name) {
-        try (InputStream in = Frames.class.getResourceAsStream("/frames/" + name)) {
+        try (InputStream in = RecordedFrames.class.getResourceAsStream("/frames/" + name)) {
             if (in == null) {
                 throw new IllegalArgumentException("There is no frame " + name);
             }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.MessageUtil;
  * A broker that responds to requests with functions of the tests. Requests and responses are encoded and decoded in the
  * version in which they are sent.
  */
-public final class ScriptedBroker {
+public final class StubBroker {
 
     /** A request that the broker has received. */
     public record Received(ApiKeys api, short version, ApiMessage body) {}
@@ -29,8 +29,8 @@ public final class ScriptedBroker {
     private final Map<Short, ApiVersionRange> ranges = new HashMap<>();
 
     /** Returns a broker that supports the APIs of Kafka 4.3 that the filters use. */
-    public static ScriptedBroker kafka43() {
-        ScriptedBroker broker = new ScriptedBroker();
+    public static StubBroker kafka43() {
+        StubBroker broker = new StubBroker();
         broker.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
         broker.supports(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 0);
         broker.supports(ApiKeys.DESCRIBE_GROUPS, 0, 6);
@@ -41,8 +41,8 @@ public final class ScriptedBroker {
     /**
      * Returns a broker that supports the APIs of Kafka 4.4 that the filters use, regardless of whether it has a plugin.
      */
-    public static ScriptedBroker kafka44() {
-        ScriptedBroker broker = kafka43();
+    public static StubBroker kafka44() {
+        StubBroker broker = kafka43();
         broker.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
         broker.supports(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 1);
         broker.supports(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, 0, 0);
@@ -59,12 +59,12 @@ public final class ScriptedBroker {
     }
 
     @SuppressWarnings("unchecked")
-    public <Q extends ApiMessage> void answer(ApiKeys api, Function<Q, ? extends ApiMessage> handler) {
+    public <Q extends ApiMessage> void respond(ApiKeys api, Function<Q, ? extends ApiMessage> handler) {
         responses.put(
                 api, request -> CompletableFuture.completedFuture((Q) request).thenApply(handler));
     }
 
-    public void answerLater(ApiKeys api, CompletableFuture<? extends ApiMessage> response) {
+    public void respondLater(ApiKeys api, CompletableFuture<? extends ApiMessage> response) {
         responses.put(api, request -> response);
     }
 

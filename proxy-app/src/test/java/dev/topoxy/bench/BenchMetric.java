@@ -3,7 +3,7 @@ package dev.topoxy.bench;
 import java.util.Arrays;
 
 /** The metrics of a benchmark, in the order of the columns in reports. */
-enum Metric {
+enum BenchMetric {
     MEGABYTES_PER_SECOND("MB/s", 0),
     CPU_SECONDS_PER_GB("CPU s/GB", 2),
     CPU_PERCENT("CPU %", 1),
@@ -21,12 +21,12 @@ enum Metric {
     final String label;
     final int decimals;
 
-    Metric(String label, int decimals) {
+    BenchMetric(String label, int decimals) {
         this.label = label;
         this.decimals = decimals;
     }
 
-    static Metric of(String label) {
+    static BenchMetric of(String label) {
         return Arrays.stream(values())
                 .filter(metric -> metric.label.equals(label))
                 .findFirst()
