@@ -31,14 +31,14 @@ final class Bench {
     private final int haproxyPort = FreePorts.one();
     private final BenchResults samples;
     private final List<Workload> workloads;
-    private final Optional<TlsBed> tls;
+    private final Optional<TlsRoutes> tls;
     private boolean failed;
 
     private Bench(Options options) {
         this.options = options;
         this.samples = new BenchResults(options.run(LocalDate.now(ZoneOffset.UTC)));
         this.workloads = Workloads.named(options.workloads());
-        this.tls = workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsBed(DIRECTORY)) : Optional.empty();
+        this.tls = workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsRoutes(DIRECTORY)) : Optional.empty();
         options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
     }
 
@@ -70,14 +70,14 @@ final class Bench {
         }
         print("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker ...");
         try (KafkaCluster cluster = KafkaCluster.start(spec())) {
-            Bed bed = new Bed(options, cluster, cluster.broker().address(), DIRECTORY);
+            Testbed testbed = new Testbed(options, cluster, cluster.broker().address(), DIRECTORY);
             for (Workload workload : workloads) {
-                runIfSelected(workload.name(), () -> measure(workload, bed));
+                runIfSelected(workload.name(), () -> measure(workload, testbed));
             }
-            runIfSelected(Workloads.START, () -> measureStart(bed));
-            runIfSelected(Workloads.STORES, () -> measureStores(bed));
-            runIfSelected(Workloads.HEARTBEATS, () -> measureHeartbeats(bed));
-            runIfSelected(Workloads.PAGE, () -> measurePage(bed));
+            runIfSelected(Workloads.START, () -> measureStart(testbed));
+            runIfSelected(Workloads.STORES, () -> measureStores(testbed));
+            runIfSelected(Workloads.HEARTBEATS, () -> measureHeartbeats(testbed));
+            runIfSelected(Workloads.PAGE, () -> measurePage(testbed));
         }
         print("Results: " + options.out().resolve("latest.md"));
         print(report().markdown());
@@ -103,8 +103,8 @@ final class Bench {
     }
 
     /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
-    private void withRoutes(Workload workload, Bed bed, Consumer<List<BenchRoute>> action) {
-        KafkaBroker broker = bed.cluster().broker();
+    private void withRoutes(Workload workload, Testbed testbed, Consumer<List<BenchRoute>> action) {
+        KafkaBroker broker = testbed.cluster().broker();
         List<BenchRoute> routes = new ArrayList<>();
         try {
             if (workload.tls()) {
@@ -153,25 +153,25 @@ final class Bench {
         report().write(options.out());
     }
 
-    private void measure(Workload workload, Bed bed) {
+    private void measure(Workload workload, Testbed testbed) {
         print(workload.name() + ": preparing ...");
-        workload.prepare(bed);
+        workload.prepare(testbed);
         IntStream rounds = IntStream.rangeClosed(1, options.rounds());
         if (workload.cold()) {
-            rounds.forEach(round -> withRoutes(workload, bed, routes -> measureRound(workload, bed, routes, round)));
+            rounds.forEach(round -> withRoutes(workload, testbed, routes -> measureRound(workload, testbed, routes, round)));
         } else {
-            withRoutes(workload, bed, routes -> {
-                routes.forEach(route -> warmUp(workload, bed, route));
-                rounds.forEach(round -> measureRound(workload, bed, routes, round));
+            withRoutes(workload, testbed, routes -> {
+                routes.forEach(route -> warmUp(workload, testbed, route));
+                rounds.forEach(round -> measureRound(workload, testbed, routes, round));
             });
         }
     }
 
-    private static void warmUp(Workload workload, Bed bed, BenchRoute route) {
+    private static void warmUp(Workload workload, Testbed testbed, BenchRoute route) {
         route.process().ifPresent(process -> {
             int runs = WarmUp.untilStable(() -> {
                 double before = process.cpuSeconds();
-                workload.run(bed, route);
+                workload.run(testbed, route);
                 return process.cpuSeconds() - before;
             });
             print(workload.name() + ", " + route.name() + ": warmed up with " + runs + " runs");
@@ -179,18 +179,18 @@ final class Bench {
     }
 
     /** Measures each route once. Each round starts with another route, so that the order favors none of them. */
-    private void measureRound(Workload workload, Bed bed, List<BenchRoute> routes, int round) {
+    private void measureRound(Workload workload, Testbed testbed, List<BenchRoute> routes, int round) {
         for (int i = 0; i < routes.size(); i++) {
             BenchRoute route = routes.get((round - 1 + i) % routes.size());
-            Map<BenchMetric, Double> results = workload.run(bed, route);
+            Map<BenchMetric, Double> results = workload.run(testbed, route);
             results.forEach(
                     (metric, value) -> samples.add(new Sample(workload.name(), route.name(), round, metric, value)));
             print(workload.name() + ", round " + round + ", " + route.name() + ": " + results);
         }
     }
 
-    private void measureStart(Bed bed) throws IOException {
-        StartMeasurement start = new StartMeasurement(bed, samples);
+    private void measureStart(Testbed testbed) throws IOException {
+        StartMeasurement start = new StartMeasurement(testbed, samples);
         start.prepare();
         for (int round = 0; round <= options.rounds(); round++) {
             print("start, round " + round);
@@ -198,8 +198,8 @@ final class Bench {
         }
     }
 
-    private void measureStores(Bed bed) throws IOException {
-        StoresMeasurement stores = new StoresMeasurement(bed, samples);
+    private void measureStores(Testbed testbed) throws IOException {
+        StoresMeasurement stores = new StoresMeasurement(testbed, samples);
         print("stores: filling ...");
         stores.prepare();
         for (int round = 0; round <= options.rounds(); round++) {
@@ -208,8 +208,8 @@ final class Bench {
         }
     }
 
-    private void measureHeartbeats(Bed bed) throws IOException {
-        try (HeartbeatsMeasurement heartbeats = new HeartbeatsMeasurement(bed, samples)) {
+    private void measureHeartbeats(Testbed testbed) throws IOException {
+        try (HeartbeatsMeasurement heartbeats = new HeartbeatsMeasurement(testbed, samples)) {
             print("heartbeats: groups join ...");
             heartbeats.prepare();
             for (int round = 0; round <= options.rounds(); round++) {
@@ -219,8 +219,8 @@ final class Bench {
         }
     }
 
-    private void measurePage(Bed bed) throws IOException {
-        PageMeasurement page = new PageMeasurement(bed, samples);
+    private void measurePage(Testbed testbed) throws IOException {
+        PageMeasurement page = new PageMeasurement(testbed, samples);
         print("page: storing descriptions ...");
         page.prepare();
         for (int round = 0; round <= options.rounds(); round++) {

@@ -22,7 +22,7 @@ interface BenchRoute extends AutoCloseable {
     }
 
     /** Returns statistics of the proxy process, if there is one. */
-    Optional<ProcessFigures> process();
+    Optional<ProcessStats> process();
 
     @Override
     void close();

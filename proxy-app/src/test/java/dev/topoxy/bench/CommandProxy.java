@@ -83,8 +83,8 @@ final class CommandProxy implements BenchRoute {
     }
 
     @Override
-    public Optional<ProcessFigures> process() {
-        return Optional.of(new ProcessFigures(process.pid()));
+    public Optional<ProcessStats> process() {
+        return Optional.of(new ProcessStats(process.pid()));
     }
 
     @Override

@@ -14,15 +14,15 @@ record ConsumeWorkload(String name, int recordBytes, int partitions, int idleCon
         implements Workload {
 
     @Override
-    public void prepare(Bed bed) {
+    public void prepare(Testbed testbed) {
         String topic = topic();
-        bed.cluster().createTopics(partitions, topic);
+        testbed.cluster().createTopics(partitions, topic);
         PerfTools.produce(
-                bed,
-                new DirectRoute(bed.direct()),
+                testbed,
+                new DirectRoute(testbed.direct()),
                 topic,
                 recordBytes,
-                bed.options().records(recordBytes));
+                testbed.options().records(recordBytes));
     }
 
     private String topic() {
@@ -30,11 +30,11 @@ record ConsumeWorkload(String name, int recordBytes, int partitions, int idleCon
     }
 
     @Override
-    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
-        long records = bed.options().records(recordBytes);
+    public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
+        long records = testbed.options().records(recordBytes);
         try (IdleConnections idle = IdleConnections.open(route.bootstrap(), idleConnections, Optional.empty())) {
             Meter meter = Meter.start(route);
-            double throughput = PerfTools.consume(bed, route, topic(), records);
+            double throughput = PerfTools.consume(testbed, route, topic(), records);
             idle.checkAlive();
             return meter.perGigabyte(throughput, records * recordBytes);
         } catch (IOException e) {

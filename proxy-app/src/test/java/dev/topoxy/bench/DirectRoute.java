@@ -13,7 +13,7 @@ record DirectRoute(String bootstrap) implements BenchRoute {
     }
 
     @Override
-    public Optional<ProcessFigures> process() {
+    public Optional<ProcessStats> process() {
         return Optional.empty();
     }
 

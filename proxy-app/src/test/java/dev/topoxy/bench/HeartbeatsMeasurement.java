@@ -26,19 +26,19 @@ final class HeartbeatsMeasurement implements AutoCloseable {
 
     private record Subject(String name, ProxyProcess proxy, RawClient client, List<RawMember> members) {}
 
-    private final Bed bed;
+    private final Testbed testbed;
     private final BenchResults samples;
     private final List<Subject> subjects = new ArrayList<>();
 
-    HeartbeatsMeasurement(Bed bed, BenchResults samples) {
-        this.bed = bed;
+    HeartbeatsMeasurement(Testbed testbed, BenchResults samples) {
+        this.testbed = testbed;
         this.samples = samples;
     }
 
     /** Joins each group with one member and pushes its description. */
     void prepare() throws IOException {
-        Coordinators.awaitReady(bed.cluster());
-        bed.cluster().createTopics(1, TOPIC);
+        Coordinators.awaitReady(testbed.cluster());
+        testbed.cluster().createTopics(1, TOPIC);
         for (String store : List.of("file", "kafka")) {
             for (int groups : List.of(BATCH, 10_000)) {
                 Subject subject = start(store, groups);
@@ -59,7 +59,7 @@ final class HeartbeatsMeasurement implements AutoCloseable {
     private Subject start(String store, int groups) throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String name = store + ", " + groups + " groups";
-        Path place = Files.createTempDirectory(bed.directory(), "heartbeats-");
+        Path place = Files.createTempDirectory(testbed.directory(), "heartbeats-");
         String where = store.equals("file") ? "directory: " + place : "topic: " + place.getFileName();
         Path config =
                 Files.writeString(place.resolve("topoxy.yaml"), """
@@ -70,14 +70,14 @@ final class HeartbeatsMeasurement implements AutoCloseable {
                     topology.description:
                       group.streams.topology.description.class: %s
                       plugin.config: {%s}
-                """.formatted(bed.direct(), listen, store, where));
+                """.formatted(testbed.direct(), listen, store, where));
         ProxyProcess proxy = ProxyProcess.withConfig(config, listen, place.resolve("topoxy.log"));
         return new Subject(name, proxy, RawClient.connect(listen), new ArrayList<>());
     }
 
     void round(int round) throws IOException {
         for (Subject subject : subjects) {
-            ProcessFigures figures = new ProcessFigures(subject.proxy.jvm().pid());
+            ProcessStats figures = new ProcessStats(subject.proxy.jvm().pid());
             double before = figures.cpuSeconds();
             for (int sent = 0; sent < BEATS; sent += BATCH) {
                 int first = sent % subject.members.size();

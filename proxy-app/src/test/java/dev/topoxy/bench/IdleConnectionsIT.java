@@ -81,7 +81,7 @@ class IdleConnectionsIT {
         double rssGrowth;
         try (ProxyProcess proxy = ProxyProcess.start(arguments, Map.of("TOPOXY_JVM_OPTS", OPTIONS), listen, log)) {
             long pid = proxy.jvm().pid();
-            ProcessFigures figures = new ProcessFigures(pid);
+            ProcessStats figures = new ProcessStats(pid);
             IdleConnections.open(listen, 200, tls).close();
             long bytesBefore = heapBytes(pid) + directBytes(pid);
             double rssBefore = figures.rssMebibytes();

@@ -15,8 +15,8 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
     private static final double NANOS_PER_MILLI = 1e6;
 
     @Override
-    public void prepare(Bed bed) {
-        bed.cluster().createTopics(1, topic());
+    public void prepare(Testbed testbed) {
+        testbed.cluster().createTopics(1, topic());
     }
 
     private String topic() {
@@ -24,14 +24,14 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
     }
 
     @Override
-    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
-        int perConnection = Math.max(1, bed.options().rate() * bed.options().seconds() / connections);
-        long interval = 1_000_000_000L * connections / bed.options().rate();
-        Paced[] paced = new Paced[connections];
+    public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
+        int perConnection = Math.max(1, testbed.options().rate() * testbed.options().seconds() / connections);
+        long interval = 1_000_000_000L * connections / testbed.options().rate();
+        PacedClient[] paced = new PacedClient[connections];
         Meter meter = Meter.start(route);
         try {
             for (int i = 0; i < connections; i++) {
-                paced[i] = new Paced(RawClient.connect(route.bootstrap()), kind, topic(), perConnection, interval);
+                paced[i] = new PacedClient(RawClient.connect(route.bootstrap()), kind, topic(), perConnection, interval);
             }
             // The start times of the connections are staggered, so that all requests are evenly distributed.
             long start = System.nanoTime() + 100_000_000;
@@ -39,7 +39,7 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
                 paced[i].start(start + i * interval / connections);
             }
             long[] latencies = new long[0];
-            for (Paced each : paced) {
+            for (PacedClient each : paced) {
                 long[] more = each.await();
                 int before = latencies.length;
                 latencies = Arrays.copyOf(latencies, before + more.length);
@@ -54,7 +54,7 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            Arrays.stream(paced).filter(each -> each != null).forEach(Paced::close);
+            Arrays.stream(paced).filter(each -> each != null).forEach(PacedClient::close);
         }
     }
 

@@ -7,13 +7,13 @@ import java.util.Optional;
 /** Measures the resource usage of a route's process between two points in time. */
 final class Meter {
 
-    private final Optional<ProcessFigures> process;
+    private final Optional<ProcessStats> process;
     private final double cpuBefore;
     private final long nanosBefore;
 
-    private Meter(Optional<ProcessFigures> process) {
+    private Meter(Optional<ProcessStats> process) {
         this.process = process;
-        this.cpuBefore = process.map(ProcessFigures::cpuSeconds).orElse(0.0);
+        this.cpuBefore = process.map(ProcessStats::cpuSeconds).orElse(0.0);
         this.nanosBefore = System.nanoTime();
     }
 

@@ -26,14 +26,14 @@ final class PageMeasurement {
     private static final String ROW = ".application-table tbody tr";
     private static final String TOPIC = ".drawing .topic";
 
-    private final Bed bed;
+    private final Testbed testbed;
     private final BenchResults samples;
     private final Path store;
 
-    PageMeasurement(Bed bed, BenchResults samples) throws IOException {
-        this.bed = bed;
+    PageMeasurement(Testbed testbed, BenchResults samples) throws IOException {
+        this.testbed = testbed;
         this.samples = samples;
-        store = Files.createTempDirectory(bed.directory(), "page-");
+        store = Files.createTempDirectory(testbed.directory(), "page-");
     }
 
     private record Running(ProxyProcess proxy, String page) implements AutoCloseable {
@@ -50,15 +50,15 @@ final class PageMeasurement {
     /** Stores the descriptions of all applications. */
     void prepare() throws IOException {
         HistoryStore descriptions =
-                BuiltInStores.create(BuiltInStores.FILE, bed.direct()).orElseThrow();
+                BuiltInStores.create(BuiltInStores.FILE, testbed.direct()).orElseThrow();
         try {
             descriptions.configure(Map.of("directory", store.toString()));
             StoreContents.fill(descriptions, APPLICATIONS - 1);
         } finally {
             descriptions.close();
         }
-        bed.cluster().createTopics(1, ShopTopologies.INPUTS.toArray(String[]::new));
-        bed.cluster().createTopics(1, ShopTopologies.OUTPUTS.toArray(String[]::new));
+        testbed.cluster().createTopics(1, ShopTopologies.INPUTS.toArray(String[]::new));
+        testbed.cluster().createTopics(1, ShopTopologies.OUTPUTS.toArray(String[]::new));
         String text = Serdes.StringSerde.class.getName();
         try (Running running = start();
                 Browser browser = browser();
@@ -74,7 +74,7 @@ final class PageMeasurement {
 
     private Browser browser() throws IOException {
         Browser browser =
-                Browser.start(bed.directory()).orElseThrow(() -> new IllegalStateException("Chromium is missing"));
+                Browser.start(testbed.directory()).orElseThrow(() -> new IllegalStateException("Chromium is missing"));
         browser.emulateScreen(1440, 900, false);
         // Chromium keeps a processor busy for more than a second after it has started.
         pause();
@@ -85,7 +85,7 @@ final class PageMeasurement {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String admin = "127.0.0.1:" + FreePorts.one();
         Path config = Files.writeString(
-                bed.directory().resolve("page.yaml"), """
+                testbed.directory().resolve("page.yaml"), """
                 admin: {listen: %s}
                 clusters:
                   - bootstrap.servers: %s
@@ -93,9 +93,9 @@ final class PageMeasurement {
                     topology.description:
                       group.streams.topology.description.class: file
                       plugin.config: {directory: %s}
-                """.formatted(admin, bed.direct(), listen, store));
+                """.formatted(admin, testbed.direct(), listen, store));
         return new Running(
-                ProxyProcess.withConfig(config, listen, bed.directory().resolve("page.log")), "http://" + admin + "/");
+                ProxyProcess.withConfig(config, listen, testbed.directory().resolve("page.log")), "http://" + admin + "/");
     }
 
     void round(int round) throws IOException {

@@ -25,7 +25,7 @@ final class PerfTools {
     private PerfTools() {}
 
     /** Produces records with acks=1 in batches of 64 KiB. Returns the throughput in 10^6 bytes per second. */
-    static double produce(Bed bed, BenchRoute route, String topic, int recordBytes, long records) {
+    static double produce(Testbed testbed, BenchRoute route, String topic, int recordBytes, long records) {
         List<String> args = new ArrayList<>(List.of(
                 "--topic",
                 topic,
@@ -41,7 +41,7 @@ final class PerfTools {
                 "batch.size=65536",
                 "linger.ms=5"));
         route.clientProperties().forEach((name, value) -> args.add(name + "=" + value));
-        List<String> lines = run(bed, KafkaTools.PRODUCER_PERFORMANCE, args);
+        List<String> lines = run(testbed, KafkaTools.PRODUCER_PERFORMANCE, args);
         // The tool prints similar lines every five seconds. Only the last one contains the total.
         for (String line : lines) {
             Matcher matcher = PRODUCED.matcher(line);
@@ -56,7 +56,7 @@ final class PerfTools {
      * Reads a topic from the beginning. Returns the throughput in 10^6 bytes per second, without the time for joining
      * the group.
      */
-    static double consume(Bed bed, BenchRoute route, String topic, long records) {
+    static double consume(Testbed testbed, BenchRoute route, String topic, long records) {
         List<String> args = new ArrayList<>(List.of(
                 "--bootstrap-server",
                 route.bootstrap(),
@@ -69,7 +69,7 @@ final class PerfTools {
                 "--hide-header"));
         route.clientProperties()
                 .forEach((name, value) -> args.addAll(List.of("--command-property", name + "=" + value)));
-        List<String> lines = run(bed, KafkaTools.CONSUMER_PERFORMANCE, args);
+        List<String> lines = run(testbed, KafkaTools.CONSUMER_PERFORMANCE, args);
         for (String line : lines) {
             String[] fields = line.split(", ", -1);
             if (fields.length == 10) {
@@ -88,9 +88,9 @@ final class PerfTools {
         }
     }
 
-    private static List<String> run(Bed bed, String tool, List<String> args) {
-        Path out = bed.directory().resolve("tool.out");
-        Path err = bed.directory().resolve("tool.err");
+    private static List<String> run(Testbed testbed, String tool, List<String> args) {
+        Path out = testbed.directory().resolve("tool.out");
+        Path err = testbed.directory().resolve("tool.err");
         try {
             Files.deleteIfExists(out);
             Files.deleteIfExists(err);

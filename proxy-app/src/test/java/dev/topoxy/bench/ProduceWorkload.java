@@ -6,19 +6,19 @@ import java.util.Map;
 record ProduceWorkload(String name, int recordBytes, int partitions, boolean tls) implements Workload {
 
     @Override
-    public void prepare(Bed bed) {}
+    public void prepare(Testbed testbed) {}
 
     @Override
-    public Map<BenchMetric, Double> run(Bed bed, BenchRoute route) {
+    public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
         String topic = "bench-" + name + "-" + System.nanoTime();
-        bed.cluster().createTopics(partitions, topic);
+        testbed.cluster().createTopics(partitions, topic);
         try {
-            long records = bed.options().records(recordBytes);
+            long records = testbed.options().records(recordBytes);
             Meter meter = Meter.start(route);
-            double throughput = PerfTools.produce(bed, route, topic, recordBytes, records);
+            double throughput = PerfTools.produce(testbed, route, topic, recordBytes, records);
             return meter.perGigabyte(throughput, records * recordBytes);
         } finally {
-            bed.deleteTopic(topic);
+            testbed.deleteTopic(topic);
         }
     }
 }

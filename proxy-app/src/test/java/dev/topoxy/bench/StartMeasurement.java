@@ -25,22 +25,22 @@ final class StartMeasurement {
     private static final int STARTS_PER_ROUND = 3;
     private static final long SETTLE_NANOS = 2_000_000_000L;
 
-    private final Bed bed;
+    private final Testbed testbed;
     private final BenchResults samples;
 
-    StartMeasurement(Bed bed, BenchResults samples) {
-        this.bed = bed;
+    StartMeasurement(Testbed testbed, BenchResults samples) {
+        this.testbed = testbed;
         this.samples = samples;
     }
 
     /** Creates the CDS archive of the installation for each JDK, as described in its documentation. */
     void prepare() throws IOException {
-        for (Path jdk : bed.options().jdks()) {
+        for (Path jdk : testbed.options().jdks()) {
             try (ChildJvm jvm = ChildJvm.startScript(
                     "share-classes",
                     List.of(System.getProperty("topoxy.distribution", "") + "/bin/share-classes"),
                     Map.of("JAVA_HOME", jdk.toString()),
-                    bed.directory().resolve("share-classes.log"))) {
+                    testbed.directory().resolve("share-classes.log"))) {
                 if (jvm.exitCode(120) != 0) {
                     throw new IllegalStateException(jvm.logTail());
                 }
@@ -50,7 +50,7 @@ final class StartMeasurement {
 
     /** Runs one round for all JDKs. Uses the fastest of several starts, because delays have other causes. */
     void round(int round) throws IOException {
-        for (Path jdk : bed.options().jdks()) {
+        for (Path jdk : testbed.options().jdks()) {
             String java = "JDK " + version(jdk);
             double empty = Double.MAX_VALUE;
             for (int i = 0; i < STARTS_PER_ROUND; i++) {
@@ -75,7 +75,7 @@ final class StartMeasurement {
                 results.merge(BenchMetric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
                 if (i == STARTS_PER_ROUND) {
                     LockSupport.parkNanos(SETTLE_NANOS);
-                    ProcessFigures process = new ProcessFigures(jvm.pid());
+                    ProcessStats process = new ProcessStats(jvm.pid());
                     results.put(BenchMetric.RSS_MEBIBYTES, process.rssMebibytes());
                     results.put(BenchMetric.PRIVATE_MEBIBYTES, process.privateMebibytes());
                 }
@@ -96,9 +96,9 @@ final class StartMeasurement {
         String home = System.getProperty("topoxy.distribution", "");
         return ChildJvm.startScript(
                 "topoxy",
-                List.of(home + "/bin/topoxy", "--profile", profile, "--bootstrap-servers", bed.direct(), "--listen", listen),
+                List.of(home + "/bin/topoxy", "--profile", profile, "--bootstrap-servers", testbed.direct(), "--listen", listen),
                 Map.of("JAVA_HOME", jdk.toString()),
-                bed.directory().resolve("start.log"));
+                testbed.directory().resolve("start.log"));
     }
 
     private double emptyMain(Path jdk) throws IOException {
@@ -109,7 +109,7 @@ final class StartMeasurement {
                 Workspace.module().resolve("target/test-classes").toString(),
                 EmptyMain.class.getName());
         try (ChildJvm jvm = ChildJvm.startScript(
-                "empty main", line, Map.of(), bed.directory().resolve("start.log"))) {
+                "empty main", line, Map.of(), testbed.directory().resolve("start.log"))) {
             if (jvm.exitCode(30) != 0) {
                 throw new IllegalStateException(jvm.logTail());
             }

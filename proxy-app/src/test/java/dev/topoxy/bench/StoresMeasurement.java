@@ -29,18 +29,18 @@ final class StoresMeasurement {
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
     private static final Pattern USED = Pattern.compile("generation .*used (\\d+)K");
 
-    private final Bed bed;
+    private final Testbed testbed;
     private final BenchResults samples;
     private final Map<String, Map<String, String>> stores = new LinkedHashMap<>();
 
-    StoresMeasurement(Bed bed, BenchResults samples) {
-        this.bed = bed;
+    StoresMeasurement(Testbed testbed, BenchResults samples) {
+        this.testbed = testbed;
         this.samples = samples;
     }
 
     /** Fills a directory and a topic. */
     void prepare() throws IOException {
-        Path files = Files.createTempDirectory(bed.directory(), "stores-");
+        Path files = Files.createTempDirectory(testbed.directory(), "stores-");
         for (int groups : List.of(0, GROUPS)) {
             store(
                     "file",
@@ -51,7 +51,7 @@ final class StoresMeasurement {
     }
 
     private void store(String name, int groups, Map<String, String> config) {
-        HistoryStore store = BuiltInStores.create(name, bed.direct()).orElseThrow();
+        HistoryStore store = BuiltInStores.create(name, testbed.direct()).orElseThrow();
         try {
             store.configure(config);
             StoreContents.fill(store, groups);
@@ -65,10 +65,10 @@ final class StoresMeasurement {
         for (Map.Entry<String, Map<String, String>> store : stores.entrySet()) {
             String subject = store.getKey();
             String plugin = subject.substring(0, subject.indexOf(','));
-            Path log = bed.directory().resolve("stores.log");
+            Path log = testbed.directory().resolve("stores.log");
             Files.deleteIfExists(log);
             String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-            Path config = Files.writeString(bed.directory().resolve("stores.yaml"), """
+            Path config = Files.writeString(testbed.directory().resolve("stores.yaml"), """
                     clusters:
                       - bootstrap.servers: %s
                         listen: %s
@@ -76,7 +76,7 @@ final class StoresMeasurement {
                           group.streams.topology.description.class: %s
                           plugin.config: {%s}
                     """.formatted(
-                            bed.direct(), listen, plugin, entries(store.getValue())));
+                            testbed.direct(), listen, plugin, entries(store.getValue())));
             long start = System.nanoTime();
             try (ChildJvm jvm = ChildJvm.startScript(
                     "topoxy",
@@ -92,8 +92,8 @@ final class StoresMeasurement {
                 }
                 add(subject, round, BenchMetric.READY_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI);
                 add(subject, round, BenchMetric.HEAP_MEBIBYTES, heapMebibytes(jvm.pid()));
-                add(subject, round, BenchMetric.RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).rssMebibytes());
-                add(subject, round, BenchMetric.PEAK_RSS_MEBIBYTES, new ProcessFigures(jvm.pid()).peakRssMebibytes());
+                add(subject, round, BenchMetric.RSS_MEBIBYTES, new ProcessStats(jvm.pid()).rssMebibytes());
+                add(subject, round, BenchMetric.PEAK_RSS_MEBIBYTES, new ProcessStats(jvm.pid()).peakRssMebibytes());
             }
         }
     }

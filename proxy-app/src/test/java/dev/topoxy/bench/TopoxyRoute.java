@@ -27,8 +27,8 @@ record TopoxyRoute(String profile, ProxyProcess proxy) implements BenchRoute {
     }
 
     @Override
-    public Optional<ProcessFigures> process() {
-        return Optional.of(new ProcessFigures(proxy.jvm().pid()));
+    public Optional<ProcessStats> process() {
+        return Optional.of(new ProcessStats(proxy.jvm().pid()));
     }
 
     @Override

@@ -18,8 +18,8 @@ interface Workload {
     }
 
     /** Creates topics and records directly at the broker. Called once before the first round. */
-    void prepare(Bed bed);
+    void prepare(Testbed testbed);
 
     /** Runs the workload once and returns the results. */
-    Map<BenchMetric, Double> run(Bed bed, BenchRoute route);
+    Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route);
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A connection that sends requests at fixed times. Latency is measured from the scheduled time of a request. Otherwise,
  * one slow response would hide the delay of the requests after it (coordinated omission).
  */
-final class Paced {
+final class PacedClient {
 
     private static final int CORRELATION_ID_AT = 8;
 
@@ -23,7 +23,7 @@ final class Paced {
     private volatile @Nullable Exception failure;
     private long startNanos;
 
-    Paced(RawClient client, RequestKind kind, String topic, int requests, long intervalNanos) throws IOException {
+    PacedClient(RawClient client, RequestKind kind, String topic, int requests, long intervalNanos) throws IOException {
         this.client = client;
         this.frame = RawClient.frame(kind.request(topic), (short) kind.version, 0, "bench");
         this.latencies = new long[requests];

@@ -20,7 +20,7 @@ import java.util.Optional;
  * Routes that use TLS between the client and the first hop: a direct connection, and proxies with a plaintext
  * connection to the broker.
  */
-final class TlsBed {
+final class TlsRoutes {
 
     private static final String DIRECT_LISTENER = "TLS";
     private static final String HAPROXY_LISTENER = "HAPROXYTLS";
@@ -30,7 +30,7 @@ final class TlsBed {
     private final Path directory;
     private final SelfSigned key;
 
-    TlsBed(Path directory) {
+    TlsRoutes(Path directory) {
         this.directory = directory;
         this.key = SelfSigned.make(directory, KEY, "CN=bench", "dns:localhost,ip:127.0.0.1");
     }
@@ -106,7 +106,7 @@ final class TlsBed {
         }
 
         @Override
-        public Optional<ProcessFigures> process() {
+        public Optional<ProcessStats> process() {
             return route.process();
         }
 

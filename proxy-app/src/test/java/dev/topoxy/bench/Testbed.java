@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.Admin;
  * @param direct address of the broker
  * @param directory directory for the output of tools
  */
-record Bed(Options options, KafkaCluster cluster, String direct, Path directory) {
+record Testbed(Options options, KafkaCluster cluster, String direct, Path directory) {
 
     /** Deletes a topic without waiting for the deletion of its files. */
     void deleteTopic(String name) {

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Process statistics from {@code /proc}. */
-record ProcessFigures(long pid) {
+record ProcessStats(long pid) {
 
     /** The kernel constant {@code USER_HZ}, which is 100 on all platforms that Java supports. */
     private static final double TICKS_PER_SECOND = 100;
