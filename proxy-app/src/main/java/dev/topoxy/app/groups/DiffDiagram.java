@@ -3,7 +3,7 @@ package dev.topoxy.app.groups;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Diagram.Frame;
 import dev.topoxy.app.drawing.Diagram.Mark;
-import dev.topoxy.filters.description.DescriptionTopics;
+import dev.topoxy.filters.description.TopologyNames;
 import dev.topoxy.filters.diff.NameChanges;
 import dev.topoxy.filters.diff.NodeChanges;
 import dev.topoxy.filters.diff.NodeChanges.Edge;
@@ -213,8 +213,8 @@ public final class DiffDiagram {
 
     /** Marks the topics that only one of the versions uses, whether it reads or writes them. */
     private void markTopics(StreamsGroupTopologyDescription older, StreamsGroupTopologyDescription newer) {
-        DescriptionTopics.of(older).forEach(name -> topicMarks.put(name, Mark.REMOVED));
-        for (String name : DescriptionTopics.of(newer)) {
+        TopologyNames.allTopics(older).forEach(name -> topicMarks.put(name, Mark.REMOVED));
+        for (String name : TopologyNames.allTopics(newer)) {
             topicMarks.put(name, topicMarks.containsKey(name) ? Mark.NONE : Mark.ADDED);
         }
     }

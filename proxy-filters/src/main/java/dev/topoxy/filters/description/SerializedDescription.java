@@ -34,7 +34,7 @@ public final class SerializedDescription extends TopologyDescription {
         TopologyDescription message = DescriptionCodec.encode(stored);
         return new SerializedDescription(
                 MessageUtil.toByteBufferAccessor(message, version).buffer().array(),
-                keepTopics ? DescriptionTopics.of(stored) : Set.of());
+                keepTopics ? TopologyNames.allTopics(stored) : Set.of());
     }
 
     /** Returns the topics that the application reads or writes. */

@@ -9,12 +9,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /** Finds the topics in a topology description. */
-public final class DescriptionTopics {
+public final class TopologyNames {
 
-    private DescriptionTopics() {}
+    private TopologyNames() {}
 
     /** Returns the topics that a topology reads or writes, sorted by name. */
-    public static Set<String> of(StreamsGroupTopologyDescription description) {
+    public static Set<String> allTopics(StreamsGroupTopologyDescription description) {
         Set<String> topics = new TreeSet<>();
         for (Subtopology subtopology : description.subtopologies()) {
             for (Node node : subtopology.nodes()) {
