@@ -83,8 +83,8 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({"17.0.15, 17.0.16, -XX:SharedArchiveFile=", "25.0.3, 25.0.4, -XX:AOTCache="})
-    void a_cds_archive_is_only_used_with_the_same_java_version_and_jars(
-            String version, String update, String option) throws Exception {
+    void a_cds_archive_is_only_used_with_the_same_java_version_and_jars(String version, String update, String option)
+            throws Exception {
         Path program = home.resolve("bin/topoxy");
         Path jar = home.resolve("lib/proxy-app.jar");
         Files.createDirectories(jar.getParent());

@@ -38,7 +38,8 @@ final class Bench {
         this.options = options;
         this.samples = new BenchResults(options.run(LocalDate.now(ZoneOffset.UTC)));
         this.workloads = Workloads.named(options.workloads());
-        this.tls = workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsRoutes(DIRECTORY)) : Optional.empty();
+        this.tls =
+                workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsRoutes(DIRECTORY)) : Optional.empty();
         options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
     }
 
@@ -158,7 +159,8 @@ final class Bench {
         workload.prepare(testbed);
         IntStream rounds = IntStream.rangeClosed(1, options.rounds());
         if (workload.cold()) {
-            rounds.forEach(round -> withRoutes(workload, testbed, routes -> measureRound(workload, testbed, routes, round)));
+            rounds.forEach(
+                    round -> withRoutes(workload, testbed, routes -> measureRound(workload, testbed, routes, round)));
         } else {
             withRoutes(workload, testbed, routes -> {
                 routes.forEach(route -> warmUp(workload, testbed, route));

@@ -25,13 +25,15 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
 
     @Override
     public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
-        int perConnection = Math.max(1, testbed.options().rate() * testbed.options().seconds() / connections);
+        int perConnection =
+                Math.max(1, testbed.options().rate() * testbed.options().seconds() / connections);
         long interval = 1_000_000_000L * connections / testbed.options().rate();
         PacedClient[] paced = new PacedClient[connections];
         Meter meter = Meter.start(route);
         try {
             for (int i = 0; i < connections; i++) {
-                paced[i] = new PacedClient(RawClient.connect(route.bootstrap()), kind, topic(), perConnection, interval);
+                paced[i] =
+                        new PacedClient(RawClient.connect(route.bootstrap()), kind, topic(), perConnection, interval);
             }
             // The start times of the connections are staggered, so that all requests are evenly distributed.
             long start = System.nanoTime() + 100_000_000;

@@ -30,8 +30,8 @@ final class Meter {
     Map<BenchMetric, Double> perGigabyte(double throughput, long bytes) {
         Map<BenchMetric, Double> figures = memory();
         figures.put(BenchMetric.MEGABYTES_PER_SECOND, throughput);
-        process.ifPresent(
-                figure -> figures.put(BenchMetric.CPU_SECONDS_PER_GB, (figure.cpuSeconds() - cpuBefore) / (bytes / 1e9)));
+        process.ifPresent(figure ->
+                figures.put(BenchMetric.CPU_SECONDS_PER_GB, (figure.cpuSeconds() - cpuBefore) / (bytes / 1e9)));
         return figures;
     }
 
@@ -39,7 +39,8 @@ final class Meter {
     Map<BenchMetric, Double> perTime() {
         Map<BenchMetric, Double> figures = memory();
         double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-        process.ifPresent(figure -> figures.put(BenchMetric.CPU_PERCENT, 100 * (figure.cpuSeconds() - cpuBefore) / seconds));
+        process.ifPresent(
+                figure -> figures.put(BenchMetric.CPU_PERCENT, 100 * (figure.cpuSeconds() - cpuBefore) / seconds));
         return figures;
     }
 

@@ -95,7 +95,8 @@ final class PageMeasurement {
                       plugin.config: {directory: %s}
                 """.formatted(admin, testbed.direct(), listen, store));
         return new Running(
-                ProxyProcess.withConfig(config, listen, testbed.directory().resolve("page.log")), "http://" + admin + "/");
+                ProxyProcess.withConfig(config, listen, testbed.directory().resolve("page.log")),
+                "http://" + admin + "/");
     }
 
     void round(int round) throws IOException {

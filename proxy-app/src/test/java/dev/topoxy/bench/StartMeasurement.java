@@ -60,7 +60,8 @@ final class StartMeasurement {
             for (String profile : TopoxyRoute.PROFILES) {
                 String subject = "Topoxy " + profile + ", " + java;
                 measure(jdk, profile)
-                        .forEach((metric, value) -> samples.add(new Sample(Workloads.START, subject, round, metric, value)));
+                        .forEach((metric, value) ->
+                                samples.add(new Sample(Workloads.START, subject, round, metric, value)));
             }
         }
     }
@@ -96,7 +97,14 @@ final class StartMeasurement {
         String home = System.getProperty("topoxy.distribution", "");
         return ChildJvm.startScript(
                 "topoxy",
-                List.of(home + "/bin/topoxy", "--profile", profile, "--bootstrap-servers", testbed.direct(), "--listen", listen),
+                List.of(
+                        home + "/bin/topoxy",
+                        "--profile",
+                        profile,
+                        "--bootstrap-servers",
+                        testbed.direct(),
+                        "--listen",
+                        listen),
                 Map.of("JAVA_HOME", jdk.toString()),
                 testbed.directory().resolve("start.log"));
     }

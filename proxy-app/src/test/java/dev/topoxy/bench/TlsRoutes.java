@@ -74,7 +74,9 @@ final class TlsRoutes {
                           ssl.keystore.password: %s
                     """.formatted(
                             broker, listen, key.keystore(), SelfSigned.PASSWORD));
-            return new TopoxyRoute(TopoxyRoute.DEFAULT_PROFILE, ProxyProcess.withConfig(config, listen, directory.resolve("topoxy-tls.log")));
+            return new TopoxyRoute(
+                    TopoxyRoute.DEFAULT_PROFILE,
+                    ProxyProcess.withConfig(config, listen, directory.resolve("topoxy-tls.log")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

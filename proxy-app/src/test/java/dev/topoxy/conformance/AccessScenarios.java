@@ -44,8 +44,12 @@ final class AccessScenarios {
     static void grantTopics(ConformanceTarget target) throws Exception {
         List<AclBinding> acls = USERS.stream()
                 .filter(user -> !user.equals("topicless") && !user.equals("nobody"))
-                .map(user ->
-                        acl(ResourceType.TOPIC, ConformanceTarget.INPUT, user, AclOperation.DESCRIBE, AclPermissionType.ALLOW))
+                .map(user -> acl(
+                        ResourceType.TOPIC,
+                        ConformanceTarget.INPUT,
+                        user,
+                        AclOperation.DESCRIBE,
+                        AclPermissionType.ALLOW))
                 .toList();
         create(target, acls);
     }
@@ -109,7 +113,8 @@ final class AccessScenarios {
     private static void execute(ScenarioRun run, String user, Errors expected) throws Exception {
         try (RawClient admin = login(run, "admin");
                 RawClient client = login(run, user)) {
-            ScenarioMember member = ScenarioMember.over(admin, run, run.group(), "m", 1).joined();
+            ScenarioMember member =
+                    ScenarioMember.over(admin, run, run.group(), "m", 1).joined();
             run.record("pushed", push(run, client, member.id()) == expected.code() ? "as expected" : "otherwise");
             requestAll(run, client, member.id());
             member.heartbeat();
@@ -120,8 +125,9 @@ final class AccessScenarios {
     /** Joins a member and pushes for it as the same user, as an application does. */
     private static void joinAndPush(ScenarioRun run) throws Exception {
         try (RawClient client = login(run, "member")) {
-            ScenarioMember member =
-                    ScenarioMember.over(client, run, run.group(), "m", 1).joined().pushed();
+            ScenarioMember member = ScenarioMember.over(client, run, run.group(), "m", 1)
+                    .joined()
+                    .pushed();
             member.heartbeat();
             requestAll(run, client, member.id());
         }
@@ -155,15 +161,11 @@ final class AccessScenarios {
     }
 
     private static void grant(ScenarioRun run, String user, AclOperation operation) throws Exception {
-        create(
-                run.target(),
-                List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.ALLOW)));
+        create(run.target(), List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.ALLOW)));
     }
 
     private static void deny(ScenarioRun run, String user, AclOperation operation) throws Exception {
-        create(
-                run.target(),
-                List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.DENY)));
+        create(run.target(), List.of(acl(ResourceType.GROUP, run.group(), user, operation, AclPermissionType.DENY)));
     }
 
     private static AclBinding acl(

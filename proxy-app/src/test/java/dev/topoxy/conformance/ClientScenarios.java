@@ -43,8 +43,7 @@ final class ClientScenarios {
                             Admin admin = run.target().admin()) {
                         awaitStable(admin, app);
                         StreamsGroupDescription seen = NativeTopology.describe(admin, group);
-                        run.expect(
-                                StreamsGroupTopologyDescriptionStatus.NOT_STORED, seen.topologyDescriptionStatus());
+                        run.expect(StreamsGroupTopologyDescriptionStatus.NOT_STORED, seen.topologyDescriptionStatus());
                     }
                 }),
                 new Scenario(

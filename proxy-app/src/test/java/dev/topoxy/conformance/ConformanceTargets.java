@@ -52,8 +52,8 @@ final class ConformanceTargets implements AutoCloseable {
         ListenAddresses addresses = ListenAddresses.free();
         ProxyProcess proxy = ProxyProcess.withConfig(
                 config(directory, older, addresses), addresses.open(), directory.resolve("proxy.log"));
-        ConformanceTarget reference =
-                new ConformanceTarget("native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
+        ConformanceTarget reference = new ConformanceTarget(
+                "native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
         ConformanceTarget proxied = new ConformanceTarget("proxy", addresses.open(), addresses.secured(), older);
         for (ConformanceTarget target : List.of(reference, proxied)) {
             AccessScenarios.grantTopics(target);

@@ -23,7 +23,8 @@ final class DeleteScenarios {
                 new Scenario("delete-empty-group-id", run -> delete(run, "")),
                 new Scenario("delete-nothing", run -> delete(run)),
                 new Scenario("delete-group-with-members", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     expect(Errors.NON_EMPTY_GROUP, delete(run, run.group()), run);
                     newest(run, run.group());
                     member.heartbeat();
@@ -49,7 +50,8 @@ final class DeleteScenarios {
                     delete(run, run.group(), run.group());
                 }),
                 new Scenario("delete-and-create-again", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     member.leave();
                     expect(Errors.NONE, delete(run, run.group()), run);
                     run.expect(true, member.join().topologyDescriptionRequired());
@@ -70,14 +72,12 @@ final class DeleteScenarios {
                 }),
                 new Scenario("delete-groups-of-every-kind", run -> {
                     ScenarioMember.of(run, run.group("busy-")).joined().pushed();
-                    ScenarioMember.of(run, run.group("emptied-")).joined().pushed().leave();
+                    ScenarioMember.of(run, run.group("emptied-"))
+                            .joined()
+                            .pushed()
+                            .leave();
                     ScenarioMember.of(run, run.group("plain-")).joined().leave();
-                    delete(
-                            run,
-                            run.group("busy-"),
-                            run.group("unknown-"),
-                            run.group("emptied-"),
-                            run.group("plain-"));
+                    delete(run, run.group("busy-"), run.group("unknown-"), run.group("emptied-"), run.group("plain-"));
                     GroupDescriptions.of(run, run.group("busy-"), run.group("emptied-"));
                 }),
                 new Scenario("delete-where-the-plugin-fails", run -> pluginFails(run, "delete-fail-")),

@@ -49,12 +49,7 @@ final class DescribeScenarios {
                     ScenarioMember.of(run, run.group("get-fail-")).joined().pushed();
                     ScenarioMember.of(run, run.group("without-")).joined();
                     GroupDescriptions.of(
-                            run,
-                            run.group("without-"),
-                            run.group("unknown-"),
-                            run.group(),
-                            run.group("get-fail-"),
-                            "");
+                            run, run.group("without-"), run.group("unknown-"), run.group(), run.group("get-fail-"), "");
                 }),
                 new Scenario("describe-a-hundred-groups", DescribeScenarios::hundredGroups),
                 new Scenario("describe-an-emptied-group", run -> {
@@ -62,7 +57,8 @@ final class DescribeScenarios {
                     GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
                 new Scenario("describe-a-group-with-tasks", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     member.heartbeat();
                     member.ownBothTasks();
                     GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
@@ -90,7 +86,8 @@ final class DescribeScenarios {
         GroupDescriptions.of(run, groups);
     }
 
-    private static void describe(ScenarioRun run, boolean operations, int version, String... groups) throws IOException {
+    private static void describe(ScenarioRun run, boolean operations, int version, String... groups)
+            throws IOException {
         StreamsGroupDescribeRequestData request = new StreamsGroupDescribeRequestData()
                 .setGroupIds(List.of(groups))
                 .setIncludeAuthorizedOperations(operations);

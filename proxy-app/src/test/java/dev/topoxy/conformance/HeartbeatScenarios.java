@@ -29,7 +29,8 @@ final class HeartbeatScenarios {
                     }
                 }),
                 new Scenario("heartbeat-v0", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group(), "old", 0).joined();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group(), "old", 0).joined();
                     member.heartbeat();
                     member.ownBothTasks();
                     member.heartbeat();
@@ -43,7 +44,8 @@ final class HeartbeatScenarios {
                     member.leave();
                 }),
                 new Scenario("heartbeat-v0-and-v1-in-one-group", run -> {
-                    ScenarioMember older = ScenarioMember.of(run, run.group(), "old", 0).joined();
+                    ScenarioMember older =
+                            ScenarioMember.of(run, run.group(), "old", 0).joined();
                     try (RawClient other = run.target().connect()) {
                         ScenarioMember newer = ScenarioMember.over(other, run, run.group(), "new", 1);
                         newer.join();
@@ -56,8 +58,9 @@ final class HeartbeatScenarios {
                     }
                 }),
                 new Scenario("heartbeat-v0-member-pushes", run -> {
-                    ScenarioMember member =
-                            ScenarioMember.of(run, run.group(), "old", 0).joined().pushed();
+                    ScenarioMember member = ScenarioMember.of(run, run.group(), "old", 0)
+                            .joined()
+                            .pushed();
                     member.heartbeat();
                     GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
                 }),
@@ -67,16 +70,19 @@ final class HeartbeatScenarios {
                     }
                 }),
                 new Scenario("heartbeat-of-members-after-the-push-asks-none", run -> {
-                    ScenarioMember first =
-                            ScenarioMember.of(run, run.group(), "one", 1).joined().pushed();
+                    ScenarioMember first = ScenarioMember.of(run, run.group(), "one", 1)
+                            .joined()
+                            .pushed();
                     ScenarioMember second = ScenarioMember.of(run, run.group(), "two", 1);
                     run.expect(false, second.join().topologyDescriptionRequired());
                     run.expect(false, first.heartbeat().topologyDescriptionRequired());
                 }),
                 new Scenario("heartbeat-second-member-pushes", run -> {
-                    ScenarioMember first = ScenarioMember.of(run, run.group(), "one", 1).joined();
-                    ScenarioMember second =
-                            ScenarioMember.of(run, run.group(), "two", 1).joined().pushed();
+                    ScenarioMember first =
+                            ScenarioMember.of(run, run.group(), "one", 1).joined();
+                    ScenarioMember second = ScenarioMember.of(run, run.group(), "two", 1)
+                            .joined()
+                            .pushed();
                     run.expect(false, second.heartbeat().topologyDescriptionRequired());
                     run.expect(false, first.heartbeat().topologyDescriptionRequired());
                     GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
@@ -88,7 +94,8 @@ final class HeartbeatScenarios {
                     member.heartbeat();
                 }),
                 new Scenario("heartbeat-leave-and-rejoin-after-the-push", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     member.leave();
                     run.expect(false, member.join().topologyDescriptionRequired());
                     GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, run.group());
@@ -202,8 +209,8 @@ final class HeartbeatScenarios {
                 new Scenario("heartbeat-of-a-later-topology", run -> {
                     ScenarioMember.of(run, run.group()).joined().pushed();
                     ScenarioMember later = ScenarioMember.of(run, run.group(), "later", 1);
-                    later.send(
-                            Requests.join(run.group(), later.id()).setTopology(Requests.topology(1, ConformanceTarget.INPUT)));
+                    later.send(Requests.join(run.group(), later.id())
+                            .setTopology(Requests.topology(1, ConformanceTarget.INPUT)));
                     later.push(1, SampleDescriptions.small());
                     GroupDescriptions.of(run, run.group());
                 }),
@@ -216,7 +223,8 @@ final class HeartbeatScenarios {
         ScenarioMember older = ScenarioMember.of(run, run.group(), "older", 1);
         run.expect(
                 false,
-                older.send(Requests.join(run.group(), older.id()).setTopology(Requests.topology(3, ConformanceTarget.INPUT)))
+                older.send(Requests.join(run.group(), older.id())
+                                .setTopology(Requests.topology(3, ConformanceTarget.INPUT)))
                         .topologyDescriptionRequired());
         older.heartbeat();
         newer.heartbeat();

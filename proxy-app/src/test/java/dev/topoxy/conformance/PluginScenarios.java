@@ -18,7 +18,8 @@ final class PluginScenarios {
     /** Returns the scenarios that take a long time. */
     static List<Scenario> longRunning() {
         return List.of(new Scenario("plugin-fails-for-now-and-is-asked-again", run -> {
-            ScenarioMember member = ScenarioMember.of(run, run.group("fail-transient-")).joined();
+            ScenarioMember member =
+                    ScenarioMember.of(run, run.group("fail-transient-")).joined();
             member.push(SampleDescriptions.small());
             run.expect(false, member.heartbeat().topologyDescriptionRequired());
             long failed = System.nanoTime();
@@ -58,7 +59,8 @@ final class PluginScenarios {
                     String group = run.group("get-never-");
                     ScenarioMember.of(run, group).joined().pushed();
                     try (RawClient describer = run.target().connect()) {
-                        run.callWithTimeout(describer, Requests.describe(group), 1, ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
+                        run.callWithTimeout(
+                                describer, Requests.describe(group), 1, ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
                     }
                 }),
                 new Scenario("plugin-fails-for-good-and-others-push", run -> {

@@ -96,38 +96,47 @@ final class PushScenarios {
                     push(run, run.group(), member.id(), 3, invalid(), Errors.INVALID_REQUEST);
                 }),
                 new Scenario("push-of-two-faults-names-the-first", run -> {
-                    rejectedNode(
-                            run, source("in", List.of("in")), node("odd", UNKNOWN_TYPE), node("odder", (byte) 8));
+                    rejectedNode(run, source("in", List.of("in")), node("odd", UNKNOWN_TYPE), node("odder", (byte) 8));
                 }),
                 new Scenario("push-of-global-store-the-wrong-way-round", run -> {
                     rejected(
                             run,
-                            SampleDescriptions.ofGlobalStore(processor("p", List.of("s")), source("in", List.of("in"))));
+                            SampleDescriptions.ofGlobalStore(
+                                    processor("p", List.of("s")), source("in", List.of("in"))));
                 }),
                 new Scenario("push-of-global-store-with-a-sink", run -> {
-                    rejected(run, SampleDescriptions.ofGlobalStore(source("in", List.of("in"), "out"), node("out", SINK)));
+                    rejected(
+                            run,
+                            SampleDescriptions.ofGlobalStore(source("in", List.of("in"), "out"), node("out", SINK)));
                 }),
                 new Scenario("push-of-global-store-with-unknown-node-type", run -> {
-                    rejected(run, SampleDescriptions.ofGlobalStore(source("in", List.of("in")), node("odd", UNKNOWN_TYPE)));
+                    rejected(
+                            run,
+                            SampleDescriptions.ofGlobalStore(source("in", List.of("in")), node("odd", UNKNOWN_TYPE)));
                 }),
                 new Scenario("push-of-global-store-without-types", run -> {
                     rejected(
                             run,
-                            SampleDescriptions.ofGlobalStore(new TopologyDescriptionNode(), new TopologyDescriptionNode()));
+                            SampleDescriptions.ofGlobalStore(
+                                    new TopologyDescriptionNode(), new TopologyDescriptionNode()));
                 }),
                 new Scenario("push-twice", run -> {
-                    ScenarioMember member =
-                            ScenarioMember.of(run, run.group()).joined().pushed().pushed();
+                    ScenarioMember member = ScenarioMember.of(run, run.group())
+                            .joined()
+                            .pushed()
+                            .pushed();
                     member.heartbeat();
                     GroupDescriptions.of(run, run.group());
                 }),
                 new Scenario("push-replaces-the-description", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     member.push(SampleDescriptions.chain(5));
                     GroupDescriptions.of(run, run.group());
                 }),
                 new Scenario("push-rejected-leaves-the-description", run -> {
-                    ScenarioMember member = ScenarioMember.of(run, run.group()).joined().pushed();
+                    ScenarioMember member =
+                            ScenarioMember.of(run, run.group()).joined().pushed();
                     member.push(invalid());
                     GroupDescriptions.of(run, run.group());
                 }),

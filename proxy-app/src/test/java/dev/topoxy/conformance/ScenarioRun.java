@@ -53,7 +53,8 @@ final class ScenarioRun implements AutoCloseable {
         return call(client, request, version, type);
     }
 
-    <M extends ApiMessage> M call(RawClient connection, ApiMessage request, int version, Class<M> type) throws IOException {
+    <M extends ApiMessage> M call(RawClient connection, ApiMessage request, int version, Class<M> type)
+            throws IOException {
         M response = connection.call(request, version).as(type);
         record(response, version);
         return response;

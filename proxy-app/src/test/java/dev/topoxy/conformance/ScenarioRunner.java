@@ -28,7 +28,8 @@ final class ScenarioRunner {
         ExecutorService referenceThreads = Executors.newCachedThreadPool();
         try {
             List<CompletableFuture<Outcome>> running = scenarios.stream()
-                    .map(scenario -> CompletableFuture.supplyAsync(() -> execute(scenario, referenceThreads), scenarioThreads))
+                    .map(scenario ->
+                            CompletableFuture.supplyAsync(() -> execute(scenario, referenceThreads), scenarioThreads))
                     .toList();
             return running.stream().map(CompletableFuture::join).toList();
         } finally {

@@ -34,19 +34,25 @@ final class ShapeScenarios {
                 accepted("shape-odd-subtopology-ids", subtopologies(subtopologyOf(""), subtopologyOf("-1 \n"))),
                 accepted(
                         "shape-dangling-successor",
-                        SampleDescriptions.of(source("in", List.of("t"), "nowhere"), processor("p", List.of(), "void"))),
+                        SampleDescriptions.of(
+                                source("in", List.of("t"), "nowhere"), processor("p", List.of(), "void"))),
                 accepted(
                         "shape-same-name-twice",
-                        SampleDescriptions.of(source("n", List.of("t"), "n"), processor("n", List.of("s")), sink("n", "o"))),
-                accepted("shape-loop", SampleDescriptions.of(processor("a", List.of(), "b"), processor("b", List.of(), "a"))),
-                accepted("shape-null-sink", SampleDescriptions.of(source("in", List.of("t"), "out"), node("out", SINK))),
+                        SampleDescriptions.of(
+                                source("n", List.of("t"), "n"), processor("n", List.of("s")), sink("n", "o"))),
+                accepted(
+                        "shape-loop",
+                        SampleDescriptions.of(processor("a", List.of(), "b"), processor("b", List.of(), "a"))),
+                accepted(
+                        "shape-null-sink", SampleDescriptions.of(source("in", List.of("t"), "out"), node("out", SINK))),
                 accepted("shape-empty-sink-topic", SampleDescriptions.of(sink("out", ""))),
                 accepted(
                         "shape-empty-arrays",
                         SampleDescriptions.of(source("in", List.of()), processor("p", List.of()), node("out", SINK))),
                 accepted(
                         "shape-empty-names",
-                        SampleDescriptions.of(source("", List.of(""), ""), processor("", List.of(""), ""), sink("", ""))),
+                        SampleDescriptions.of(
+                                source("", List.of(""), ""), processor("", List.of(""), ""), sink("", ""))),
                 accepted(
                         "shape-repeated-elements",
                         SampleDescriptions.of(
@@ -79,7 +85,8 @@ final class ShapeScenarios {
                                 processor("p".repeat(32_000), List.of("ü".repeat(16_000))))),
                 accepted(
                         "shape-pattern-source",
-                        SampleDescriptions.of(source("in", List.of("orders-.*", "^(a|b)[0-9]+$"), "out"), sink("out", "o"))),
+                        SampleDescriptions.of(
+                                source("in", List.of("orders-.*", "^(a|b)[0-9]+$"), "out"), sink("out", "o"))),
                 accepted(
                         "shape-global-store",
                         SampleDescriptions.ofGlobalStore(

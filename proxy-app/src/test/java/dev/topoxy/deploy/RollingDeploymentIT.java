@@ -127,7 +127,8 @@ class RollingDeploymentIT {
         cluster.createTopics(1, "visible-orders", "visible-returns");
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String admin = "127.0.0.1:" + FreePorts.one();
-        Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
+        Path config =
+                Files.writeString(directory.resolve("topoxy.yaml"), """
                 admin: {listen: %s}
                 clusters:
                   - bootstrap.servers: %s

@@ -87,9 +87,11 @@ class CurrentTopologyIT {
             deleteDirectly(old);
 
             RawMember recreated = RawMember.older(direct, group, "new");
-            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).errorCode())
+                    .isZero();
             if (describedFirst) {
-                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus())
+                        .isEqualTo(NOT_STORED);
             }
             RawMember throughProxy = recreated.over(client);
             boolean requestedImmediately = throughProxy.heartbeat().topologyDescriptionRequired();
@@ -98,7 +100,8 @@ class CurrentTopologyIT {
             assertThat(described.topologyDescriptionStatus()).isEqualTo(NOT_STORED);
             assertThat(requestedImmediately || throughProxy.heartbeat().topologyDescriptionRequired())
                     .isTrue();
-            assertThat(throughProxy.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            assertThat(throughProxy.push(FastHeartbeatBroker.OTHER_INPUT).errorCode())
+                    .isZero();
             DescribedGroup after = client.describeGroup(group);
             assertThat(after.topologyDescriptionStatus()).isEqualTo(AVAILABLE);
             assertThat(after.topologyDescription().toString())
@@ -123,7 +126,8 @@ class CurrentTopologyIT {
                 RawMember old = RawMember.of(client, group, "old");
                 old.join(FastHeartbeatBroker.INPUT);
                 assertThat(old.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
-                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus())
+                        .isEqualTo(AVAILABLE);
                 deleteDirectly(old);
             }
             if (proxyRestarts) {
@@ -133,12 +137,14 @@ class CurrentTopologyIT {
                 RawMember first =
                         olderClient ? RawMember.older(client, group, "first") : RawMember.of(client, group, "first");
                 assertThat(first.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
-                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus())
+                        .isEqualTo(NOT_STORED);
 
                 RawMember newer = RawMember.of(client, group, "newer");
                 newer.join(FastHeartbeatBroker.INPUT);
                 assertThat(newer.push(FastHeartbeatBroker.INPUT).errorCode()).isZero();
-                assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
+                assertThat(client.describeGroup(group).topologyDescriptionStatus())
+                        .isEqualTo(AVAILABLE);
             }
         }
     }
@@ -188,7 +194,8 @@ class CurrentTopologyIT {
             assertThat(recreated.join(FastHeartbeatBroker.OTHER_INPUT).topologyDescriptionRequired())
                     .isTrue();
             assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(NOT_STORED);
-            assertThat(recreated.push(FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            assertThat(recreated.push(FastHeartbeatBroker.OTHER_INPUT).errorCode())
+                    .isZero();
             assertThat(client.describeGroup(group).topologyDescriptionStatus()).isEqualTo(AVAILABLE);
         }
     }

@@ -122,7 +122,8 @@ class HeapLimitsIT {
                 open.add(client);
                 for (int i = 0; i < 6; i++) {
                     RawMember member = RawMember.of(client, "long-ids-" + connection, longId + i);
-                    assertThat(member.join(FastHeartbeatBroker.INPUT).errorCode()).isZero();
+                    assertThat(member.join(FastHeartbeatBroker.INPUT).errorCode())
+                            .isZero();
                 }
             }
         } finally {

@@ -76,7 +76,8 @@ class MaxBytesIT {
 
             assertThat(requestedFirst).isTrue();
             assertThat(large.heartbeat().topologyDescriptionRequired()).isFalse();
-            assertThat(small.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired()).isTrue();
+            assertThat(small.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired())
+                    .isTrue();
             assertThat(RawMember.of(client, "too-large", "second")
                             .join(FastHeartbeatBroker.INPUT)
                             .topologyDescriptionRequired())

@@ -66,9 +66,11 @@ class NativeModeIT {
                 RawClient atBroker = RawClient.connect(cluster.bootstrap())) {
             client.apiVersions(4);
             RawMember member = RawMember.of(client, group, "member");
-            assertThat(member.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired()).isEqualTo(requested);
+            assertThat(member.join(FastHeartbeatBroker.INPUT).topologyDescriptionRequired())
+                    .isEqualTo(requested);
 
-            assertThat(Errors.forCode(member.push(FastHeartbeatBroker.INPUT).errorCode())).isEqualTo(pushed);
+            assertThat(Errors.forCode(member.push(FastHeartbeatBroker.INPUT).errorCode()))
+                    .isEqualTo(pushed);
 
             assertThat(status(client, group)).isEqualTo(throughProxy);
             assertThat(status(atBroker, group)).isEqualTo(direct);
@@ -106,7 +108,9 @@ class NativeModeIT {
             RawMember member = RawMember.of(client, group, "after");
             member.join(FastHeartbeatBroker.INPUT);
             assertThat(status(client, group)).isEqualTo(AVAILABLE);
-            assertThat(member.push(FastHeartbeatBroker.INPUT, FastHeartbeatBroker.OTHER_INPUT).errorCode()).isZero();
+            assertThat(member.push(FastHeartbeatBroker.INPUT, FastHeartbeatBroker.OTHER_INPUT)
+                            .errorCode())
+                    .isZero();
             assertThat(client.describeGroup(group)).isEqualTo(atBroker.describeGroup(group));
             member.leave();
 

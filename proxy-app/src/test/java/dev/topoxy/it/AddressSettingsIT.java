@@ -103,8 +103,7 @@ class AddressSettingsIT {
         }
     }
 
-    private void assertCanProduceTo(CheckedProxy proxy, String topic, List<Integer> leaders)
-            throws Exception {
+    private void assertCanProduceTo(CheckedProxy proxy, String topic, List<Integer> leaders) throws Exception {
         write(proxy.bootstrap(), topic, leaders);
         for (int partition = 0; partition < leaders.size(); partition++) {
             assertThat(NumberedReader.read(proxy.bootstrap(), topic, partition)).containsExactly(partition);

@@ -230,7 +230,8 @@ class FaultsIT {
             // The proxy learns from this response which broker belongs to which port.
             admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
         }
-        try (RawClient client = RawClient.connect(network.toProxy().get(1 + index).address())) {
+        try (RawClient client =
+                RawClient.connect(network.toProxy().get(1 + index).address())) {
             client.apiVersions(4);
             network.toProxy().forEach(link -> link.setToClient(new FaultyLink.Trickling(Duration.ofMillis(1))));
             client.sendWithoutResponse(fetch(topic), 12);

@@ -66,7 +66,8 @@ final class NormalClients implements AutoCloseable {
                 Probe.start(
                         "produce",
                         PAUSE,
-                        () -> probeProducer.send(new ProducerRecord<>(probeTopic, new byte[100]))
+                        () -> probeProducer
+                                .send(new ProducerRecord<>(probeTopic, new byte[100]))
                                 .get()),
                 Probe.start("consume", PAUSE, awaitIncrease(reader::count)),
                 Probe.start("exactly-once sums", PAUSE, awaitIncrease(this::countSums)),

@@ -76,7 +76,8 @@ class ToolsIT {
                         .contains("PartitionCount: 3"),
                 () -> assertThat(assertSameOutput(KafkaTools.ACLS, "--list", "--topic", TOPIC))
                         .contains("User:alice"),
-                () -> assertThat(assertSameOutput(CONFIGS, "--describe", "--entity-type", "topics", "--entity-name", TOPIC))
+                () -> assertThat(assertSameOutput(
+                                CONFIGS, "--describe", "--entity-type", "topics", "--entity-name", TOPIC))
                         .contains("retention.ms=12345"),
                 () -> assertSameOutput(GROUPS, "--list"));
     }

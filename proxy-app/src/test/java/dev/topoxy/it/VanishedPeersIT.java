@@ -145,7 +145,8 @@ class VanishedPeersIT {
                     Files.createFile(directory.resolve("again"));
                 }
 
-                assertThat(client.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(client.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
             } finally {
                 kill(client);
             }

@@ -3,7 +3,6 @@ package dev.topoxy.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.Browser;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The details of a selected node. */

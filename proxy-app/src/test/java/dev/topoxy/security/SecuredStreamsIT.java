@@ -51,7 +51,8 @@ class SecuredStreamsIT {
         target.cluster().createTopics(2, setup.topics().all().toArray(String[]::new));
         try (Admin admin = target.cluster().admin()) {
             Grant.createAcls(admin, APPLICATION.user(), List.of(Grant.onGroup(READ, name), Grant.onTopics(ALL, name)));
-            Grant.createAcls(admin, READER.user(), List.of(Grant.onGroup(DESCRIBE, name), Grant.onTopics(DESCRIBE, name)));
+            Grant.createAcls(
+                    admin, READER.user(), List.of(Grant.onGroup(DESCRIBE, name), Grant.onTopics(DESCRIBE, name)));
         }
 
         try (StreamsApp app = StreamsApp.start(setup)) {

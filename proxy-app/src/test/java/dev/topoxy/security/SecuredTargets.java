@@ -52,7 +52,9 @@ final class SecuredTargets implements AutoCloseable {
         ProxyProcess proxy =
                 ProxyProcess.inFrontOf(v43.bootstrap(), Workspace.target("logs").resolve("secured-proxy.log"));
         return new SecuredTargets(
-                new SecuredTarget("native", v44, v44.bootstrap()), new SecuredTarget("proxy", v43, proxy.bootstrap()), proxy);
+                new SecuredTarget("native", v44, v44.bootstrap()),
+                new SecuredTarget("proxy", v43, proxy.bootstrap()),
+                proxy);
     }
 
     /** Returns the cluster without a proxy, for tests that need other settings of the proxy. */

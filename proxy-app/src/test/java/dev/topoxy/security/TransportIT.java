@@ -221,8 +221,8 @@ class TransportIT {
                     yaml.append("\n      ssl.keystore.password: ${STORE_PASSWORD}\n");
                 }
                 if (transport.certificate) {
-                    yaml.append("      ssl.client.auth: required\n      ssl.truststore.location: "
-                            + appKey.truststore() + "\n      ssl.truststore.password: ${STORE_PASSWORD}\n");
+                    yaml.append("      ssl.client.auth: required\n      ssl.truststore.location: " + appKey.truststore()
+                            + "\n      ssl.truststore.password: ${STORE_PASSWORD}\n");
                     yaml.append("      ssl.principal.mapping.rules: RULE:^CN=([^,]+),.*$/$1/\n");
                 }
                 if (login) {
@@ -435,9 +435,7 @@ class TransportIT {
         Map<String, String> environment = Map.of("TOPOXY_ADMIN_TOKEN", ADMIN_TOKEN);
         String groups = Command.named("groups")
                 .orElseThrow()
-                .run(
-                        List.of("--admin", url, "--ca", proxyKey.pem().toString(), "--cluster", "tls-login"),
-                        environment);
+                .run(List.of("--admin", url, "--ca", proxyKey.pem().toString(), "--cluster", "tls-login"), environment);
         assertThat(groups).isNotEmpty();
         HttpClient client = HttpClient.newBuilder()
                 .sslContext(HttpClientTls.context(Optional.of(proxyKey.pem()), Optional.empty()))

@@ -11,14 +11,14 @@ public final class RequestContexts {
 
     /** The context of a push from a client that has not logged in. */
     public static final RequestContext ANONYMOUS_PUSH = new RequestContext(
-                "main",
-                SecurityProtocol.PLAINTEXT,
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id,
-                0,
-                "client",
-                1);
+            "main",
+            SecurityProtocol.PLAINTEXT,
+            KafkaPrincipal.ANONYMOUS,
+            InetAddress.getLoopbackAddress(),
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.id,
+            0,
+            "client",
+            1);
 
     private RequestContexts() {}
 }

@@ -99,8 +99,8 @@ class LiveMetricsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = SharedBrokers.of(ClusterSpec.of(BROKER_VERSION)
-                .withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
+        cluster = SharedBrokers.of(
+                ClusterSpec.of(BROKER_VERSION).withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
         proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL));
     }
 

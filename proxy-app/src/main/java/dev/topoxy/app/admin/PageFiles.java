@@ -17,10 +17,14 @@ final class PageFiles {
     private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z-]*(\\.[a-z]+)*\\.js");
 
     private static final Map<String, String> TYPES = Map.of(
-            "html", "text/html; charset=utf-8",
-            "js", "text/javascript; charset=utf-8",
-            "json", AdminResponse.JSON,
-            "svg", AdminResponse.SVG);
+            "html",
+            "text/html; charset=utf-8",
+            "js",
+            "text/javascript; charset=utf-8",
+            "json",
+            AdminResponse.JSON,
+            "svg",
+            AdminResponse.SVG);
 
     /** The style sheets in the order of the cascade. The page appears sooner if they are sent in one response. */
     private static final List<String> STYLES = List.of(

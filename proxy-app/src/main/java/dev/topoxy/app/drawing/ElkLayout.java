@@ -122,7 +122,8 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
             int count = 0;
             for (LEdge edge : edges) {
                 // Some steps detach edges and nodes temporarily.
-                LNode target = edge.getTarget() == null ? null : edge.getTarget().getNode();
+                LNode target =
+                        edge.getTarget() == null ? null : edge.getTarget().getNode();
                 Layer layer = target == null ? null : target.getLayer();
                 count += layer == null ? 0 : Math.max(0, layer.getIndex() - firstLayer);
             }

@@ -97,8 +97,7 @@ abstract class AbstractAdminServerTest {
 
     static String header(String response, String name) {
         return response.lines()
-                .filter(line -> line.toLowerCase(Locale.ROOT)
-                        .startsWith(name.toLowerCase(Locale.ROOT) + ": "))
+                .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(name.toLowerCase(Locale.ROOT) + ": "))
                 .map(line -> line.substring(name.length() + 2))
                 .findFirst()
                 .orElse("");

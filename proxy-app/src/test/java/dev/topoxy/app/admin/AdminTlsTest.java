@@ -370,7 +370,8 @@ class AdminTlsTest {
         assertThat(groupsError("--admin", url.replace("localhost", "127.0.0.1"), "--ca", ca))
                 .contains("set --admin to a host name that its certificate contains");
         assertThat(groupsError("--admin", url.replace("https", "http"))).contains("requires TLS. Use an https:// URL");
-        assertThat(groupsError("--admin", url, "--ca", directory.resolve("none.pem").toString()))
+        assertThat(groupsError(
+                        "--admin", url, "--ca", directory.resolve("none.pem").toString()))
                 .contains("none.pem: does not exist");
     }
 

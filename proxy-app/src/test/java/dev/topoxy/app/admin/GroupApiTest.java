@@ -186,7 +186,10 @@ class GroupApiTest extends AbstractApiTest {
     void text_from_clients_cannot_control_a_terminal() throws Exception {
         String controlCharacters = "\u001b[2J\u009b31m\r\b\u202e\u2028x\nSource: forged";
         push("g", new Uuid(1, 1), Described.small(controlCharacters, "p", "kept", "out"));
-        push("g", new Uuid(1, 2), Described.small(controlCharacters, controlCharacters, controlCharacters, controlCharacters));
+        push(
+                "g",
+                new Uuid(1, 2),
+                Described.small(controlCharacters, controlCharacters, controlCharacters, controlCharacters));
         for (String form : List.of(
                 "",
                 "/history",

@@ -146,8 +146,10 @@ class FleetIT {
 
             two.kill9();
             awaitSameAsBroker(kafka, List.of(first), 1);
-            await("problem", () -> assertThat(first.details().path("problems").toString())
-                    .contains("member_removed", "cut disappeared"));
+            await(
+                    "problem",
+                    () -> assertThat(first.details().path("problems").toString())
+                            .contains("member_removed", "cut disappeared"));
             two.restart();
             awaitSameAsBroker(kafka, List.of(first, second), 2);
             assertThat(stays.failure()).isEmpty();
@@ -155,8 +157,10 @@ class FleetIT {
 
             cut.close();
             two.stop();
-            await("last summary", () -> assertThat(first.details().path("rebalances").toString())
-                    .contains("cut left."));
+            await(
+                    "last summary",
+                    () -> assertThat(first.details().path("rebalances").toString())
+                            .contains("cut left."));
         } finally {
             load.shutdownNow();
         }

@@ -181,7 +181,9 @@ class DrawingTest {
         Diagram diagram = new Diagram(bytes -> {});
         OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame("0", "0", false)));
         diagram.shape(new Diagram.Shape(Kind.SOURCE, "KSTREAM-SOURCE-0000000000 (removed)", "", frame, Mark.REMOVED));
-        assertThat(draw(diagram).shapes().get(0).steps()).extracting(Step::label).containsExactly("source 0");
+        assertThat(draw(diagram).shapes().get(0).steps())
+                .extracting(Step::label)
+                .containsExactly("source 0");
     }
 
     @Test

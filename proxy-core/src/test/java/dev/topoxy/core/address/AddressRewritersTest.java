@@ -259,7 +259,8 @@ class AddressRewritersTest {
     }
 
     private static Stream<int[]> cuts(byte[] frame) {
-        return Stream.iterate(ChunkFeeder.FIRST, at -> at < frame.length, at -> at + 1).map(at -> new int[] {at});
+        return Stream.iterate(ChunkFeeder.FIRST, at -> at < frame.length, at -> at + 1)
+                .map(at -> new int[] {at});
     }
 
     private static List<int[]> splits(byte[] frame, int seed) {
@@ -268,7 +269,8 @@ class AddressRewritersTest {
                 Stream.of(ChunkFeeder.everyByte(frame)),
                 frame.length <= SMALL_FRAME
                         ? cuts(frame)
-                        : Stream.generate(() -> ChunkFeeder.randomCuts(frame, random)).limit(40));
+                        : Stream.generate(() -> ChunkFeeder.randomCuts(frame, random))
+                                .limit(40));
         return ways.toList();
     }
 

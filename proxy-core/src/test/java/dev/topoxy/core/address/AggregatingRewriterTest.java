@@ -134,7 +134,8 @@ class AggregatingRewriterTest {
 
     @Test
     void the_aggregated_part_is_released_when_a_frame_is_abandoned() {
-        byte[] frame = SampleResponses.of(ApiKeys.DESCRIBE_CLUSTER, (short) 2, 1).frame();
+        byte[] frame =
+                SampleResponses.of(ApiKeys.DESCRIBE_CLUSTER, (short) 2, 1).frame();
         FrameRewriter rewriter = rewriter(ApiKeys.DESCRIBE_CLUSTER, 2);
         rewriter.rewrite(feeder.chunk(frame, 0, 10), bytes -> {
             throw new AssertionError("The frame is not complete");

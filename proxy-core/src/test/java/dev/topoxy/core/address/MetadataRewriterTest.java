@@ -149,7 +149,8 @@ class MetadataRewriterTest {
             }
             FrameRewriter rewriter = rewriter(version);
             try {
-                feeder.rewrite(rewriter, frame, random.nextBoolean() ? new int[0] : ChunkFeeder.randomCuts(frame, random));
+                feeder.rewrite(
+                        rewriter, frame, random.nextBoolean() ? new int[0] : ChunkFeeder.randomCuts(frame, random));
             } catch (MalformedFrameException e) {
                 assertThat(e).hasMessageNotContaining("IndexOutOfBounds");
             }

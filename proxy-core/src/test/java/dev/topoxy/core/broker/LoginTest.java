@@ -192,7 +192,8 @@ class LoginTest {
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1), Frames.opaqueRequest(API, 0, 2, 1));
-            await().during(SHORT_TIMEOUT.multipliedBy(3)).until(() -> proxy.server().sessionCount() == 1);
+            await().during(SHORT_TIMEOUT.multipliedBy(3))
+                    .until(() -> proxy.server().sessionCount() == 1);
             assertThat(client.read()).hasSize(8 + large);
             assertThat(client.read()).hasSize(8 + large);
             client.send(Frames.opaqueRequest(API, 0, 3, 1));

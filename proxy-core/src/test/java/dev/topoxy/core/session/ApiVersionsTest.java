@@ -32,9 +32,7 @@ class ApiVersionsTest {
     private static final short UNKNOWN_API = (short) Frames.UNKNOWN_API;
 
     private static TestFilter<?, ?> offering(ApiKeys api, int min, int max) {
-        return new TestFilter<>(
-                        api,
-                        (ApiMessage request, Call call) -> new CompletableFuture<ApiMessage>())
+        return new TestFilter<>(api, (ApiMessage request, Call call) -> new CompletableFuture<ApiMessage>())
                 .offering(broker -> max < 0 ? Optional.empty() : Optional.of(ApiVersionRange.of(min, max)));
     }
 

@@ -149,8 +149,8 @@ class RelayListenerTest {
 
     @Test
     void no_response_is_reported_for_a_request_without_one() throws Exception {
-        try (ScriptedBroker broker =
-                        ScriptedBroker.responding(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
+        try (ScriptedBroker broker = ScriptedBroker.responding(
+                        request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = proxy(broker);
                 Wire client = proxy.connect()) {
             client.send(

@@ -66,8 +66,8 @@ class RelayTest {
 
     @Test
     void produce_requests_without_acks_do_not_delay_other_responses() throws Exception {
-        try (ScriptedBroker broker =
-                        ScriptedBroker.responding(request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
+        try (ScriptedBroker broker = ScriptedBroker.responding(
+                        request -> request.apiKey() == API ? BrokerResponses.echo(request) : null);
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(
@@ -193,7 +193,8 @@ class RelayTest {
     @Test
     void the_client_receives_a_complete_large_response_before_the_close_of_the_broker() throws Exception {
         int size = 4_000_000;
-        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> c.send(BrokerResponses.echo(new Request(c.read()))));
+        try (ScriptedBroker broker =
+                        ScriptedBroker.withScript(c -> c.send(BrokerResponses.echo(new Request(c.read()))));
                 TestProxy proxy = TestProxy.of(broker);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, size));

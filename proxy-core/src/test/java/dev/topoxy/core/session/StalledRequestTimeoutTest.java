@@ -31,8 +31,8 @@ class StalledRequestTimeoutTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(framer);
     private final FlowControl flowControl = new FlowControl(channel, Side.CLIENT, RelayListener.NONE);
     private final AggregationBudget.Share share = budget.share(() -> {});
-    private final StalledRequestTimeout watch =
-            new StalledRequestTimeout(channel.eventLoop(), Duration.ofSeconds(30), framer, flowControl, share, stalled::add);
+    private final StalledRequestTimeout watch = new StalledRequestTimeout(
+            channel.eventLoop(), Duration.ofSeconds(30), framer, flowControl, share, stalled::add);
 
     StalledRequestTimeoutTest() {
         channel.freezeTime();

@@ -68,7 +68,10 @@ public final class ChangedTopologyHandler {
      * @param heap the heap share for decoded joins and for comparisons
      */
     public ChangedTopologyHandler(
-            RollingDeployments deployments, GroupRegistry registry, TopologyDescriptionService service, HeapShare heap) {
+            RollingDeployments deployments,
+            GroupRegistry registry,
+            TopologyDescriptionService service,
+            HeapShare heap) {
         this.deployments = deployments;
         this.reviewer = new ChangeReviewer(service, registry, heap);
         this.heap = heap;

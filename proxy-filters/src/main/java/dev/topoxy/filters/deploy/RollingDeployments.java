@@ -149,8 +149,8 @@ public final class RollingDeployments {
         long now = nanoTime.getAsLong();
         String processId = Objects.requireNonNullElse(join.processId(), "");
         var details = new Deployment.Member(join.memberId(), clientId, processId, clock.instant());
-        Optional<WaitingMember> member =
-                version(join.groupId(), topology, now).flatMap(version -> version.add(details, rest, decodedBytes, now));
+        Optional<WaitingMember> member = version(join.groupId(), topology, now)
+                .flatMap(version -> version.add(details, rest, decodedBytes, now));
         changed(join.groupId());
         return member;
     }

@@ -165,7 +165,8 @@ final class DescriptionUpdateFilter
 
     private StreamsGroupTopologyDescriptionUpdateResponseData accept(Push push) {
         cluster.groups().pushed(push.groupId(), Optional.empty());
-        cluster.groups().setDescriptionBytes(push.groupId(), push.descriptionBytes().getAsInt());
+        cluster.groups()
+                .setDescriptionBytes(push.groupId(), push.descriptionBytes().getAsInt());
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }

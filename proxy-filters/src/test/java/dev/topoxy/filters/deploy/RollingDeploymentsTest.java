@@ -491,7 +491,8 @@ class RollingDeploymentsTest {
 
         try (LogLines log = new LogLines(ChangedTopologyHandler.class)) {
             for (int i = 0; i < 50; i++) {
-                assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorCode()).isZero();
+                assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorCode())
+                        .isZero();
             }
             assertThat(log.warnings()).hasSizeBetween(1, 5);
         }

@@ -302,7 +302,10 @@ class PluginLoaderTest {
 
     @Test
     void the_error_for_rejected_settings_has_the_message_of_the_plugin() throws Exception {
-        jar("acme.OwnPlugin", pluginSource("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""), "own.jar");
+        jar(
+                "acme.OwnPlugin",
+                pluginSource("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""),
+                "own.jar");
         assertThat(loadError("acme.OwnPlugin")).contains("[url]", "IllegalArgumentException", "url\\nis bad");
     }
 
@@ -328,7 +331,8 @@ class PluginLoaderTest {
                 .with("acme.Library", "package acme; public class Library { public static void touch() {} }")
                 .writeTo(temporary.resolve("library.jar"));
         for (String source : new String[] {
-            pluginSource("", "acme.Library.touch();", "\"\""), pluginSource("static { acme.Library.touch(); }", "", "\"\"")
+            pluginSource("", "acme.Library.touch();", "\"\""),
+            pluginSource("static { acme.Library.touch(); }", "", "\"\"")
         }) {
             PluginJar.in(temporary)
                     .with("acme.OwnPlugin", source)

@@ -140,12 +140,13 @@ class PluginServiceTest {
     @MethodSource("failures")
     void thrown_and_returned_failures_are_mapped_to_error_codes(
             String name, Throwable failure, Errors error, String message) {
-        List<Callable<CompletableFuture<Void>>> failureModes = List.of(() -> CompletableFuture.failedFuture(failure), () -> {
-            if (failure instanceof Error e) {
-                throw e;
-            }
-            throw (Exception) failure;
-        });
+        List<Callable<CompletableFuture<Void>>> failureModes =
+                List.of(() -> CompletableFuture.failedFuture(failure), () -> {
+                    if (failure instanceof Error e) {
+                        throw e;
+                    }
+                    throw (Exception) failure;
+                });
         for (var failureMode : failureModes) {
             plugin.set = failureMode;
             var service = service(LONG, 1, 1);
@@ -181,8 +182,7 @@ class PluginServiceTest {
                 })),
                 Arguments.of("returns a future that throws when listened to", script(() -> new CompletableFuture<>() {
                     @Override
-                    public CompletableFuture<Void> whenComplete(
-                            BiConsumer<? super Void, ? super Throwable> action) {
+                    public CompletableFuture<Void> whenComplete(BiConsumer<? super Void, ? super Throwable> action) {
                         throw new IllegalStateException("no");
                     }
                 })));
@@ -441,8 +441,7 @@ class PluginServiceTest {
 
     @Test
     void the_memory_store_can_be_created_from_settings() throws Exception {
-        var service = PluginLoader.load(
-                "c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
+        var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
         assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                 .isTrue();
         service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();

@@ -58,8 +58,8 @@ public final class ScriptedConnection implements ClientConnection {
         if (size(request, version) > filter.maxRequestBytes()) {
             return sendOversized(request, version, Integer.MAX_VALUE);
         }
-        return filter.handle(arrived, new ScriptedCall(api, (short) version)).thenApply(response ->
-                (R) StubBroker.reread(response, api.messageType.newResponse(), (short) version));
+        return filter.handle(arrived, new ScriptedCall(api, (short) version))
+                .thenApply(response -> (R) StubBroker.reread(response, api.messageType.newResponse(), (short) version));
     }
 
     /** Sends a request of which the proxy only keeps the first bytes. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
+import dev.topoxy.filters.support.StubBroker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.plugin.TopologyVersion;
-import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.testplugins.Descriptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,10 +3,10 @@ package dev.topoxy.filters.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.DescribeTopics;
-import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.TestFilters;
 import java.util.List;
 import java.util.Optional;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.NativeMode;
 import dev.topoxy.filters.description.DescriptionCodec;
-import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.ScriptedConnection;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
+import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.TestFilters;
 import java.time.Duration;
 import java.util.List;
