@@ -1,5 +1,6 @@
 package dev.topoxy.app.cli;
 
+import dev.topoxy.filters.description.TopologyNames;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -149,10 +150,10 @@ final class CheckTopologyCommand extends Command {
     /** Compares two topologies. The names of internal topics may lack the application id in one or both of them. */
     private static TopologyDiff compare(String group, TopologyFile before, TopologyFile after) {
         String prefix = group + "-";
-        Set<String> newTopics = TopologyFile.topics(after.written());
+        Set<String> newTopics = TopologyNames.topics(after.written().subtopologies());
         StreamsGroupTopologyDescription running =
                 before.description(group, topic -> topic.startsWith(prefix) && !newTopics.contains(topic));
-        Set<String> runningTopics = TopologyFile.topics(running);
+        Set<String> runningTopics = TopologyNames.topics(running.subtopologies());
         return TopologyDiff.between(
                 group,
                 running,

@@ -51,21 +51,6 @@ record TopologyFile(StreamsGroupTopologyDescription written, boolean isText) {
                 : new TopologyFile(TopologyText.parse(content), true);
     }
 
-    /** Returns the topics that the subtopologies read and write. */
-    static Set<String> topics(StreamsGroupTopologyDescription description) {
-        Set<String> topics = new HashSet<>();
-        for (Subtopology subtopology : description.subtopologies()) {
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Source source) {
-                    topics.addAll(source.topics());
-                } else if (node instanceof Sink sink) {
-                    sink.topic().ifPresent(topics::add);
-                }
-            }
-        }
-        return topics;
-    }
-
     /**
      * Returns the description that a running application has. The output of {@code Topology#describe()} lacks the
      * application id in the names of internal topics, so it is added.

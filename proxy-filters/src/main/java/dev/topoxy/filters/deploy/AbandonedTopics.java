@@ -1,5 +1,6 @@
 package dev.topoxy.filters.deploy;
 
+import dev.topoxy.filters.description.TopologyNames;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -22,20 +23,13 @@ final class AbandonedTopics {
      * topic. The next version would skip the records that are still in it.
      */
     static boolean feedResultsOf(StreamsGroupTopologyDescription next, StreamsGroupTopologyDescription running) {
-        Set<String> stillRead = inputs(next.subtopologies());
+        Set<String> stillRead = TopologyNames.sourceTopics(next.subtopologies());
         Set<String> kept = results(next.subtopologies());
         Set<String> written = results(running.subtopologies());
         return running.subtopologies().stream()
-                .filter(each -> inputs(List.of(each)).stream()
+                .filter(each -> TopologyNames.sourceTopics(List.of(each)).stream()
                         .anyMatch(topic -> written.contains("topic " + topic) && !stillRead.contains(topic)))
                 .anyMatch(each -> !Collections.disjoint(results(List.of(each)), kept));
-    }
-
-    private static Set<String> inputs(Collection<Subtopology> subtopologies) {
-        return subtopologies.stream()
-                .flatMap(each -> each.nodes().stream())
-                .flatMap(node -> node instanceof Source source ? source.topics().stream() : Stream.<String>empty())
-                .collect(Collectors.toSet());
     }
 
     /** Returns the stores and the output topics. All sinks with a dynamic topic count as one topic. */

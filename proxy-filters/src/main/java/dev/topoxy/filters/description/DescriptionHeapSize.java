@@ -36,13 +36,7 @@ public final class DescriptionHeapSize {
         long bytes = 0;
         for (Node node : nodes) {
             bytes += NODE_BYTES + name(node.name()) + names(node.successors());
-            if (node instanceof Source source) {
-                bytes += names(source.topics());
-            } else if (node instanceof Processor processor) {
-                bytes += names(processor.stores());
-            } else if (node instanceof Sink sink) {
-                bytes += sink.topic().map(DescriptionHeapSize::name).orElse(0L);
-            }
+            bytes += names(TopologyNames.topicsOf(node)) + names(TopologyNames.storesOf(node));
         }
         return bytes;
     }

@@ -22,17 +22,8 @@ public final class InternalTopics {
     private final Set<String> topics = new HashSet<>();
 
     private InternalTopics(StreamsGroupTopologyDescription description) {
-        Set<String> written = new HashSet<>();
-        for (Subtopology subtopology : description.subtopologies()) {
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Source source) {
-                    topics.addAll(source.topics());
-                } else if (node instanceof Sink sink) {
-                    sink.topic().ifPresent(written::add);
-                }
-            }
-        }
-        topics.retainAll(written);
+        topics.addAll(TopologyNames.sourceTopics(description.subtopologies()));
+        topics.retainAll(TopologyNames.sinkTopics(description.subtopologies()));
         topics.removeIf(topic -> !hasGeneratedName(topic));
     }
 

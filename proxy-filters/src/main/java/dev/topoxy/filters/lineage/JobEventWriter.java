@@ -1,5 +1,6 @@
 package dev.topoxy.filters.lineage;
 
+import dev.topoxy.filters.description.TopologyNames;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -157,13 +158,7 @@ final class JobEventWriter {
         startFacet(json, "topoxy_stores", TOPOXY_SCHEMAS + "TopoxyStoresJobFacet");
         json.writeArrayFieldStart("stores");
         for (Subtopology subtopology : description.subtopologies()) {
-            Set<String> stores = new TreeSet<>();
-            for (Node node : subtopology.nodes()) {
-                if (node instanceof Processor processor) {
-                    stores.addAll(processor.stores());
-                }
-            }
-            for (String store : stores) {
+            for (String store : TopologyNames.stores(List.of(subtopology))) {
                 json.writeStartObject();
                 json.writeStringField("name", store);
                 json.writeStringField("subtopology", subtopology.id());
