@@ -1,5 +1,6 @@
 package dev.topoxy.filters.store.kafka;
 
+import dev.topoxy.filters.push.Backoff;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.store.TopologyHistory;
 import java.util.Optional;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class SharedTopic implements AutoCloseable {
 
-    private static final long FIRST_PAUSE_MS = 250;
-    private static final long LONGEST_PAUSE_MS = 5_000;
+    private static final Backoff RETRY_BACKOFF = Backoff.of(250, 5_000, 0);
+
     /** Time until the topic is checked again if only an operator can make it usable. */
     private static final long UNUSABLE_PAUSE_MS = 30_000;
 
@@ -181,7 +182,7 @@ final class SharedTopic implements AutoCloseable {
     }
 
     private void run() {
-        long pauseMs = FIRST_PAUSE_MS;
+        int attempt = 0;
         Optional<Uuid> before = Optional.empty();
         boolean truncated = false;
         while (!isClosed()) {
@@ -195,11 +196,12 @@ final class SharedTopic implements AutoCloseable {
                 truncated = false;
                 before = Optional.of(id);
                 follow(id);
-                pauseMs = FIRST_PAUSE_MS;
+                attempt = 0;
             } catch (TopicUnusableException e) {
                 usable.completeExceptionally(e);
                 warn(e);
-                pauseMs = UNUSABLE_PAUSE_MS;
+                pause(UNUSABLE_PAUSE_MS);
+                continue;
             } catch (OffsetOutOfRangeException e) {
                 // For example after an unclean leader election. New records can have the offsets of lost ones.
                 truncated = true;
@@ -209,8 +211,7 @@ final class SharedTopic implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             }
-            pause(pauseMs);
-            pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2);
+            pause(RETRY_BACKOFF.delayMs(attempt++));
         }
     }
 
@@ -259,7 +260,7 @@ final class SharedTopic implements AutoCloseable {
                 } catch (KafkaException e) {
                     failed = true;
                     warn(e);
-                    pause(FIRST_PAUSE_MS);
+                    pause(RETRY_BACKOFF.initialMs());
                 }
             }
         }
