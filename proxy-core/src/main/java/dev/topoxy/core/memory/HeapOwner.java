@@ -5,7 +5,7 @@ package dev.topoxy.core.memory;
  * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of them.
  */
 public enum HeapOwner {
-    /** Decoded requests to which a filter has not yet responded. */
+    /** Decoded requests to which a filter has not yet responded. The layout of a drawing borrows from it. */
     REQUESTS("requests", 16, "Requests wait for free memory"),
 
     /** State of groups and their members: IDs, topology summaries and push states. */
