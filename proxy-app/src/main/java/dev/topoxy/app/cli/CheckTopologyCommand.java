@@ -1,6 +1,5 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.filters.description.TopologyNames;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.description.TopologyNames;
 import dev.topoxy.filters.diff.Consequence;
 import dev.topoxy.filters.diff.Consequence.Severity;
 import dev.topoxy.filters.diff.TopologyDiff;

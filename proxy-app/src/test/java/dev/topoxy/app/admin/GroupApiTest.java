@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.groups.Described;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.plugin.TopologyVersion;
 import dev.topoxy.filters.store.GroupDocument;
 import dev.topoxy.filters.store.GroupSummary;

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /** Topics that a version both writes and reads, and that the next version no longer reads. */

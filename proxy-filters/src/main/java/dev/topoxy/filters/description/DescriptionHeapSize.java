@@ -5,9 +5,6 @@ import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /** Estimates the heap size of a description. */

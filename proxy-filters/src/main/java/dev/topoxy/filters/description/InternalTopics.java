@@ -4,10 +4,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
  * The internal topics in a topology description, such as repartition topics. Descriptions do not mark them, but they

@@ -1,12 +1,12 @@
 package dev.topoxy.filters.description;
 
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import java.util.function.Function;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;

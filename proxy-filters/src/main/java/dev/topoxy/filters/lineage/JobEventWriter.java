@@ -1,11 +1,11 @@
 package dev.topoxy.filters.lineage;
 
-import dev.topoxy.filters.description.TopologyNames;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.topoxy.filters.description.InternalTopics;
+import dev.topoxy.filters.description.TopologyNames;
 import dev.topoxy.filters.store.DamagedDocumentException;
 import java.io.IOException;
 import java.io.StringWriter;
