@@ -52,7 +52,7 @@ final class ProtobufReader {
 
     /** Reads the whole stream as one message. */
     void readStream(FieldHandler handler) throws IOException {
-        while (!stopped && hasBytes(1)) {
+        while (!stopped && (position < limit || fill(1))) {
             readField(handler);
         }
     }
@@ -170,16 +170,13 @@ final class ProtobufReader {
     }
 
     private void require(int bytes) throws IOException {
-        if (!hasBytes(bytes)) {
+        if (limit - position < bytes && !fill(bytes)) {
             throw new EOFException("the metrics end within a field");
         }
     }
 
     /** Fills the buffer until it has that many bytes. Returns false if the stream ends first. */
-    private boolean hasBytes(int bytes) throws IOException {
-        if (limit - position >= bytes) {
-            return true;
-        }
+    private boolean fill(int bytes) throws IOException {
         System.arraycopy(buffer, position, buffer, 0, limit - position);
         discarded += position;
         limit -= position;

@@ -95,9 +95,10 @@ final class PushedMetricsReader {
     }
 
     private void resourceMetrics(int field) throws IOException {
-        if (field == 1) {
+        // Clients repeat the resource for each metric. It only names the sender.
+        if (field == 1 && stopAtSender) {
             in.readMessage(this::resource);
-            if (stopAtSender && !groupId.isEmpty()) {
+            if (!groupId.isEmpty()) {
                 in.stop();
             }
         } else if (field == 2) {
