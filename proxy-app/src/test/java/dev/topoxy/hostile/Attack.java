@@ -5,22 +5,30 @@ import java.util.List;
 /** One way to exhaust or block the proxy. */
 public interface Attack {
 
-    /** The name by which the attack is selected and reported. */
+    /** Returns the name of the attack in options and reports. */
     String name();
 
     /**
-     * Attacks once, for at most some seconds, and disconnects. It is no error if the proxy rejects or disconnects the
-     * clients: that is counted.
+     * Attacks once, for a few seconds, and disconnects. Rejected and disconnected clients are counted as outcomes, not
+     * as errors.
      */
     void run(Round round) throws Exception;
 
-    /** All attacks. */
+    /** Returns the attack with this name. */
+    static Attack named(String name) {
+        return all().stream()
+                .filter(attack -> attack.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("Unknown attack: " + name));
+    }
+
+    /** Returns all attacks. Those that need room in the store come before the one that fills it. */
     static List<Attack> all() {
         return List.of(
-                new LargeDescriptions(),
-                new CostlyRequests(),
-                new DescribeAll(),
                 new DrawingFlood(),
+                new DescribeAll(),
+                new CostlyRequests(),
+                new LargeDescriptions(),
                 new LongNames(),
                 new ManyMetrics(),
                 new HalfRequests(),

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,48 +20,36 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.awaitility.Awaitility;
 
-/** Runs attacks in turn, some at the same time, and reports each with what its clients got. */
+/** Runs attacks and prints their outcomes. */
 public final class Attacks {
 
     /** Prefix for the ids of all groups that attacks create. */
     static final String GROUP_PREFIX = "attack-";
 
     private final Target target;
-    private final BooleanSupplier proxyIsAlive;
     private final Map<String, Outcomes> outcomes = new ConcurrentSkipListMap<>();
     private final long start = System.nanoTime();
 
-    /**
-     * Nothing runs yet.
-     *
-     * @param proxyIsAlive once it returns false, no further attack starts
-     */
-    public Attacks(Target target, BooleanSupplier proxyIsAlive) {
+    public Attacks(Target target) {
         this.target = target;
-        this.proxyIsAlive = proxyIsAlive;
     }
 
-    /**
-     * Runs each attack at least once, and repeats them until it is enough.
-     *
-     * @param isEnough gets the time since the start
-     */
-    public void run(List<Attack> attacks, int atATime, Predicate<Duration> isEnough) {
+    /** Runs each attack at least once, and repeats them until {@code isDone} returns true. */
+    public void run(List<Attack> attacks, int concurrency, BooleanSupplier isDone) {
         Queue<Attack> next = new ConcurrentLinkedQueue<>(attacks);
+        Set<Attack> started = ConcurrentHashMap.newKeySet();
         Runnable lane = () -> {
-            lowerPriority();
-            for (Attack attack = next.poll(); attack != null && proxyIsAlive.getAsBoolean(); attack = next.poll()) {
-                if (!outcomes.containsKey(attack.name())
-                        || !isEnough.test(Duration.ofNanos(System.nanoTime() - start))) {
+            for (Attack attack = next.poll(); attack != null; attack = next.poll()) {
+                if (started.add(attack) || !isDone.getAsBoolean()) {
                     run(attack);
                     next.add(attack);
                 }
             }
         };
-        ForkJoinPool lanes = new ForkJoinPool(atATime);
+        ForkJoinPool lanes = new ForkJoinPool(concurrency);
         try {
-            CompletableFuture<?>[] running = new CompletableFuture<?>[atATime];
-            for (int i = 0; i < atATime; i++) {
+            CompletableFuture<?>[] running = new CompletableFuture<?>[concurrency];
+            for (int i = 0; i < concurrency; i++) {
                 running[i] = CompletableFuture.runAsync(lane, lanes);
             }
             CompletableFuture.allOf(running).join();
@@ -68,27 +58,8 @@ public final class Attacks {
         }
     }
 
-    /**
-     * Leaves the CPU to the proxy and the normal clients, as if the attackers had other machines. The threads that this
-     * thread starts inherit its priority.
-     */
-    private static void lowerPriority() {
-        Path thread = Path.of("/proc/thread-self");
-        if (Files.exists(thread)) {
-            try {
-                String id = thread.toRealPath().getFileName().toString();
-                new ProcessBuilder("renice", "-n", "19", "-p", id)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .waitFor();
-            } catch (IOException | InterruptedException e) {
-                throw new IllegalStateException("Cannot lower the priority of the attackers", e);
-            }
-        }
-    }
-
-    private void run(Attack attack) {
+    /** Runs an attack once. */
+    public void run(Attack attack) {
         long begin = System.nanoTime();
         Round round = new Round(target);
         try {
@@ -98,17 +69,16 @@ public final class Attacks {
         } finally {
             outcomes.computeIfAbsent(attack.name(), name -> new Outcomes()).add(round.outcomes());
             System.out.printf(
-                    "%5d s  %-22s took %5.1f s: %s%s%n",
+                    "%5d s  %-22s took %5.1f s: %s%n",
                     TimeUnit.NANOSECONDS.toSeconds(begin - start),
                     attack.name(),
                     (System.nanoTime() - begin) / 1e9,
-                    round.outcomes(),
-                    proxyIsAlive.getAsBoolean() ? "" : " THE PROXY HAS ENDED");
+                    round.outcomes());
         }
     }
 
     /** Deletes the groups that the attacks have created, through the proxy, once their last members are gone. */
-    public void deleteGroups() {
+    public static void deleteGroups(Target target) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", target.bootstrap()))) {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(3))
@@ -119,10 +89,8 @@ public final class Attacks {
                                 .map(GroupListing::groupId)
                                 .filter(group -> group.startsWith(GROUP_PREFIX))
                                 .toList();
-                        for (int i = 0; i < groups.size(); i++) {
-                            admin.deleteStreamsGroups(List.of(groups.get(i)))
-                                    .all()
-                                    .get();
+                        for (String group : groups) {
+                            admin.deleteStreamsGroups(List.of(group)).all().get();
                         }
                         return true;
                     });

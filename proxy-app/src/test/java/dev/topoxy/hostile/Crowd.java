@@ -25,7 +25,7 @@ final class Crowd implements AutoCloseable {
         clients.add(client);
     }
 
-    /** Does something with each connection. One that fails is counted, and closed. */
+    /** Runs the action on each connection. Counts and closes those that fail. */
     Crowd each(Action action) {
         clients.removeIf(client -> {
             try {

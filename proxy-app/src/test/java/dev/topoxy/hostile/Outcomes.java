@@ -3,7 +3,7 @@ package dev.topoxy.hostile;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Counts what the clients of an attack got. Thread-safe. */
+/** Counts the responses and failures that the clients of an attack see. Thread-safe. */
 public final class Outcomes {
 
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
@@ -13,7 +13,7 @@ public final class Outcomes {
         counts.merge(outcome, 1, Integer::sum);
     }
 
-    /** Adds the counts of others. */
+    /** Adds the counts of another round. */
     void add(Outcomes others) {
         others.counts.forEach((outcome, count) -> counts.merge(outcome, count, Integer::sum));
     }

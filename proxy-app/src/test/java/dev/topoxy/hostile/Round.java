@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One run of an attack. Connects its clients and counts what they get. After 20 seconds it disconnects all of them, which
- * also ends reads and writes that block, and connects no more.
+ * One run of an attack. Connects its clients and counts their outcomes. After 20 seconds, it disconnects them,
+ * which also ends blocked reads and writes.
  */
 public final class Round {
 
@@ -29,7 +29,7 @@ public final class Round {
     private final Queue<Crowd> crowds = new ConcurrentLinkedQueue<>();
     private volatile boolean over;
 
-    /** Starts the time. */
+    /** Starts the countdown. */
     Round(Target target) {
         this.target = target;
         END.execute(() -> {
@@ -83,7 +83,7 @@ public final class Round {
         });
     }
 
-    /** Counts what a client got. */
+    /** Counts the outcome for a client. */
     void count(String outcome) {
         outcomes.count(outcome);
     }

@@ -5,6 +5,6 @@ package dev.topoxy.hostile;
  *
  * @param bootstrap the address that clients connect to
  * @param admin the address of the admin port
- * @param largeTopic a topic with some megabytes in partition 0
+ * @param largeTopic a topic with several megabytes in partition 0
  */
 public record Target(String bootstrap, String admin, String largeTopic) {}

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.hostile.Attack;
 import dev.topoxy.hostile.Attacks;
-import dev.topoxy.hostile.Outcomes;
+import dev.topoxy.hostile.AttackerProcess;
 import dev.topoxy.hostile.Target;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.LinkedHashMap;
+import org.assertj.core.api.ThrowingConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.Errors;
@@ -60,7 +61,7 @@ class HostileClientsIT {
     private static final Set<String> UNCLEAR =
             Set.of(Errors.UNKNOWN_SERVER_ERROR.name(), "description failed", "HTTP 500");
 
-    /** These shares keep what they know until others need the memory. */
+    /** These shares are caches, which keep their entries until the memory is needed. */
     private static final Set<HeapOwner> CACHES = Set.of(HeapOwner.GROUPS, HeapOwner.TELEMETRY);
 
     private static final String LARGE_TOPIC = "large";
@@ -96,76 +97,70 @@ class HostileClientsIT {
 
     @Test
     void hostile_clients_cannot_stop_the_proxy_or_delay_normal_clients() throws Exception {
-        attack("hostile", selected(), 2, elapsed -> elapsed.toSeconds() >= 60 * MINUTES);
+        List<Attack> attacks = SELECTED.isEmpty()
+                ? Attack.all()
+                : Arrays.stream(SELECTED.split(",", -1)).map(Attack::named).toList();
+        Duration duration = Duration.ofSeconds(Math.round(60 * MINUTES));
+        assertSurvives("hostile", "", target -> AttackerProcess.run(target, attacks, duration));
     }
 
     /** Large requests wait for memory, and all other requests are rejected with a retriable error. */
     @Test
     void full_heap_shares_cause_retriable_errors_and_are_released_afterwards() throws Exception {
-        List<Attack> attacks = named("large-descriptions", "long-names", "many-metrics", "describe-all", "drawings");
-        Result result =
-                attack("full-shares", attacks, attacks.size(), elapsed -> elapsed.toMinutes() >= 6 || areAllFull());
-        assertThat(notFull(result.metrics()))
-                .as("heap shares that were never full")
-                .isEmpty();
-        assertThat(result.outcomes())
-                .allSatisfy((attack, outcomes) ->
-                        assertThat(outcomes.counts()).as(attack).doesNotContainKeys(UNCLEAR.toArray(String[]::new)));
+        // The order matters: the first attacks need room in the store for the descriptions that they read.
+        Map<HeapOwner, Attack> attackByShare = new LinkedHashMap<>();
+        attackByShare.put(HeapOwner.ADMIN, Attack.named("drawings"));
+        attackByShare.put(HeapOwner.RESPONSES, Attack.named("describe-all"));
+        attackByShare.put(HeapOwner.STORE, Attack.named("large-descriptions"));
+        attackByShare.put(HeapOwner.TELEMETRY, Attack.named("many-metrics"));
+        attackByShare.put(HeapOwner.GROUPS, Attack.named("long-names"));
+        attackByShare.put(HeapOwner.REQUESTS, Attack.named("costly-requests"));
+        assertThat(attackByShare).containsOnlyKeys(HeapOwner.values());
+
+        // With a long interval, metrics do not expire, however slowly the attack sends them.
+        assertSurvives("full-shares", "telemetry: {interval.ms: 3600000}", target -> {
+            Attacks attacks = new Attacks(target);
+            attackByShare.forEach((owner, attack) -> Awaitility.await("the heap share " + owner.label() + " is full")
+                    .atMost(Duration.ofMinutes(4))
+                    .until(() -> {
+                        attacks.run(attack);
+                        return hasBeenFull(owner);
+                    }));
+            attacks.run(List.copyOf(attackByShare.values()), attackByShare.size(), () -> true);
+
+            assertThat(attacks.outcomes())
+                    .allSatisfy((attack, outcomes) ->
+                            assertThat(outcomes.counts()).as(attack).doesNotContainKeys(UNCLEAR.toArray(String[]::new)));
+        });
     }
 
-    private boolean areAllFull() {
-        try {
-            return notFull(Scrape.of(admin)).isEmpty();
-        } catch (Exception e) {
-            return false;
-        }
-    }
-
-    /** Returns the owners whose heap share has not been full yet. */
-    private static List<HeapOwner> notFull(Scrape metrics) {
-        return Arrays.stream(HeapOwner.values())
-                .filter(owner -> owner == HeapOwner.REQUESTS
-                        ? metrics.sum("topoxy_decode_delayed_total") == 0
-                        : metrics.sum("topoxy_heap_share_rejections_total", label(owner)) == 0)
-                .toList();
+    private boolean hasBeenFull(HeapOwner owner) throws Exception {
+        Scrape metrics = Scrape.of(admin);
+        return owner == HeapOwner.REQUESTS
+                ? metrics.sum("topoxy_decode_delayed_total") > 0
+                : metrics.sum("topoxy_heap_share_rejections_total", label(owner)) > 0;
     }
 
     /**
-     * Results of a series of attacks.
+     * Attacks a new proxy while normal clients use it, and checks afterwards that it has released all resources.
      *
-     * @param outcomes outcomes of the clients of each attack
-     * @param metrics metrics of the proxy immediately after the attacks
+     * @param clusterSetting a line of YAML for the cluster, or an empty string
      */
-    private record Result(Map<String, Outcomes> outcomes, Scrape metrics) {}
-
-    private static List<Attack> named(String... names) {
-        return Attack.all().stream()
-                .filter(attack -> List.of(names).contains(attack.name()))
-                .toList();
-    }
-
-    private static List<Attack> selected() {
-        List<Attack> selected = SELECTED.isEmpty() ? Attack.all() : named(SELECTED.split(",", -1));
-        assertThat(selected).as("attacks with these names: " + SELECTED).isNotEmpty();
-        return selected;
-    }
-
-    /** Attacks a new proxy while normal clients use it, and checks afterwards that it has released all resources. */
-    private Result attack(String name, List<Attack> attacks, int concurrency, Predicate<Duration> isEnough)
-            throws Exception {
+    private void assertSurvives(String name, String clusterSetting, ThrowingConsumer<Target> attack) throws Exception {
         String controlName = name + "-control";
         String controlAdmin = "127.0.0.1:" + FreePorts.one();
-        try (ProxyProcess proxy = start(name, admin);
+        try (ProxyProcess proxy = start(name, admin, clusterSetting);
                 NormalClients clients = NormalClients.start(cluster, proxy.bootstrap(), admin, name);
-                ProxyProcess controlProxy = CONTROL ? start(controlName, controlAdmin) : null;
+                ProxyProcess controlProxy = CONTROL ? start(controlName, controlAdmin, clusterSetting) : null;
                 NormalClients control = controlProxy == null
                         ? null
                         : NormalClients.start(cluster, controlProxy.bootstrap(), controlAdmin, controlName)) {
+            report("during the start", clients, control);
             TimeUnit.SECONDS.sleep(QUIET_SECONDS);
             report("before the attacks", clients, control);
 
-            Attacks attack = new Attacks(new Target(proxy.bootstrap(), admin, LARGE_TOPIC), proxy.jvm()::isAlive);
-            attack.run(attacks, concurrency, isEnough);
+            Target target = new Target(proxy.bootstrap(), admin, LARGE_TOPIC);
+            attack.accept(target);
             List<Probe.Statistics> during = report("during the attacks", clients, control);
             assertThat(proxy.jvm().isAlive()).as(proxy.jvm().logTail()).isTrue();
             assertThat(during)
@@ -173,16 +168,14 @@ class HostileClientsIT {
                     .filteredOn(statistics -> statistics.longestWait().compareTo(LONGEST_WAIT) > 0)
                     .isEmpty();
             assertThat(Files.readAllLines(proxy.jvm().log())).noneMatch(line -> line.contains(" ERROR "));
-            Scrape metrics = Scrape.of(admin);
 
-            attack.deleteGroups();
+            Attacks.deleteGroups(target);
             Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(this::assertHeapSharesAreFree);
             report("during the cleanup", clients, control);
             TimeUnit.SECONDS.sleep(QUIET_SECONDS);
             List<Probe.Statistics> afterwards = report("after the attacks", clients, control);
             assertThat(afterwards).allMatch(statistics -> statistics.successes() > 0);
             clients.assertComplete();
-            return new Result(attack.outcomes(), metrics);
         }
     }
 
@@ -196,10 +189,20 @@ class HostileClientsIT {
         return statistics;
     }
 
-    private ProxyProcess start(String name, String admin) throws IOException {
+    private static ProxyProcess start(String name, String admin, String clusterSetting) throws IOException {
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
-        return ProxyProcess.inFrontOf(cluster.bootstrap(), log, "--admin-listen", admin);
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path config = Files.writeString(log.resolveSibling(name + ".yaml"), """
+                admin:
+                  listen: %s
+                clusters:
+                  - name: main
+                    bootstrap.servers: %s
+                    listen: %s
+                    %s
+                """.formatted(admin, cluster.bootstrap(), listen, clusterSetting));
+        return ProxyProcess.withConfig(config, listen, log);
     }
 
     private void assertHeapSharesAreFree() throws Exception {

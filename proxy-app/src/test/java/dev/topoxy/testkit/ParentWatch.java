@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** Ends a child JVM when its parent has ended, even if the parent was killed. */
-final class ParentWatch {
+public final class ParentWatch {
 
     private ParentWatch() {}
 
     /**
      * Starts a daemon thread that reads standard input. It is a pipe from the parent, which ends when the parent ends.
      */
-    static void start() {
+    public static void start() {
         Thread watch = new Thread(ParentWatch::haltAtEnd, "parent-watch");
         watch.setDaemon(true);
         watch.start();
