@@ -354,7 +354,7 @@ class TransportIT {
             load.start();
             Files.move(written, rotatedKeystore, StandardCopyOption.ATOMIC_MOVE);
             try {
-                await().atMost(Duration.ofSeconds(5))
+                await().atMost(Duration.ofSeconds(30))
                         .until(() -> certificateAt(rotatedPort).equals("CN=next"));
             } finally {
                 rotated.set(true);

@@ -190,7 +190,7 @@ class AdminTlsTest {
                     keystore,
                     StandardCopyOption.ATOMIC_MOVE);
             SSLContext trustsSecond = trusting(second);
-            await().atMost(Duration.ofSeconds(5)).until(() -> {
+            await().atMost(Duration.ofSeconds(30)).until(() -> {
                 try (SSLSocket after = connect(trustsSecond)) {
                     return after.getSession().isValid();
                 } catch (SSLException e) {

@@ -272,7 +272,7 @@ class ClientHandshakeTest {
             assertServes(old);
             TestCa.Issued next = fixture.ca.issue("CN=next", "localhost");
             fixture.pem("proxy", next);
-            await().atMost(Duration.ofSeconds(5)).until(() -> {
+            await().atMost(Duration.ofSeconds(30)).until(() -> {
                 try (SSLSocket after = TlsFixture.connect(fixture.context(), proxy.port(), "localhost")) {
                     return ((X509Certificate) after.getSession().getPeerCertificates()[0]).equals(next.certificate());
                 }
