@@ -37,6 +37,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
                 while (client.next().isPresent()) {}
                 return true;
             });
+            client.close();
             assertNothingLeft(proxy, broker);
         }
     }
@@ -139,6 +140,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
             client.send(heartbeat(1));
             assertThat(client.ended()).isTrue();
             assertThat(cause.join()).hasRootCauseInstanceOf(DisconnectException.class);
+            client.close();
             assertNothingLeft(proxy, broker);
         }
     }

@@ -201,6 +201,7 @@ class RelayTest {
             await().until(() -> broker.open() == 0);
             assertThat(client.read()).hasSize(8 + 12 + size);
             assertThat(client.ended()).isTrue();
+            client.close();
             assertNothingLeft(proxy, broker);
         }
     }
@@ -217,6 +218,7 @@ class RelayTest {
             client.send(Frames.opaqueRequest(API, 0, 1, 1));
             assertThat(client.readBytes(500)).isEqualTo(part);
             assertThat(client.ended()).isTrue();
+            client.close();
             assertNothingLeft(proxy, broker);
         }
     }
@@ -244,6 +246,7 @@ class RelayTest {
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 41, 1));
             assertThat(client.ended()).isTrue();
+            client.close();
             assertNothingLeft(proxy, broker);
             assertThat(log.lines()).anyMatch(line -> line.contains("correlation id 42, but 41 was expected"));
         }
@@ -259,6 +262,7 @@ class RelayTest {
                 Wire client = proxy.connect()) {
             client.send(new byte[] {0});
             assertThat(client.ended()).isTrue();
+            client.close();
             assertNothingLeft(proxy, broker);
         }
     }
