@@ -31,6 +31,9 @@
         <project.build.outputTimestamp>2026-11-29T00:00:00Z</project.build.outputTimestamp>
         <!-- Leaked buffers fail tests. -->
         <test.jvm.args>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=16 -Xmx1g</test.jvm.args>
+        <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
+        <test.forks>2</test.forks>
+        <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
 
         <!-- Fuzz targets find leaks with a separate allocator that counts buffers exactly. -->
         <fuzz.jvm.args>-Dio.netty.leakDetection.level=disabled -Xmx1g</fuzz.jvm.args>
@@ -368,7 +371,8 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.5.4</version>
                     <configuration>
-                        <argLine>${test.jvm.args}</argLine>
+                        <forkCount>${test.forks}</forkCount>
+                        <argLine>${test.jvm.args} ${test.jit.args} -Dtest.fork=${surefire.forkNumber}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <!-- Unit tests only repeat saved inputs, which needs no instrumented classes. -->
@@ -385,7 +389,8 @@
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.5.4</version>
                     <configuration>
-                        <argLine>${test.jvm.args}</argLine>
+                        <forkCount>${test.forks}</forkCount>
+                        <argLine>${test.jvm.args} ${test.jit.args} -Dtest.fork=${surefire.forkNumber}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
@@ -479,6 +484,9 @@
             <id>all-tests</id>
             <properties>
                 <excludedGroups/>
+                <!-- The load tests need the whole machine and both compilers. -->
+                <test.forks>1</test.forks>
+                <test.jit.args>-XX:TieredStopAtLevel=4</test.jit.args>
             </properties>
             <build>
                 <pluginManagement>

@@ -265,8 +265,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
-                    <!-- All tests run in one JVM, so that they share brokers. -->
-                    <forkCount>1</forkCount>
+                    <!-- The tests in one JVM share brokers. -->
                     <reuseForks>true</reuseForks>
                     <systemPropertyVariables>
                         <topoxy.distribution>${project.build.directory}/topoxy</topoxy.distribution>

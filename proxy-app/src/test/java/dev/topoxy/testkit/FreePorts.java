@@ -13,8 +13,11 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class FreePorts {
 
-    private static final int FIRST = 20_000;
-    private static final int LAST = 32_000;
+    /** Maven runs tests in two JVMs. Each has a separate range, because ports are bound some time after the check. */
+    private static final int RANGE = 6_000;
+
+    private static final int FIRST = 20_000 + RANGE * (Integer.getInteger("test.fork", 0) % 2);
+    private static final int LAST = FIRST + RANGE;
 
     private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 

@@ -8,15 +8,21 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.LauncherSessionListener;
 
-/** Prints the ten slowest tests that took at least a second. JUnit finds this class as a service. */
-public final class SlowestTests implements TestExecutionListener {
+/** Prints the ten slowest tests of this JVM that took at least a second. JUnit finds this class as a service. */
+public final class SlowestTests implements LauncherSessionListener, TestExecutionListener {
 
     private static final int PRINTED = 10;
 
     private final Map<TestIdentifier, Long> startedAt = new ConcurrentHashMap<>();
     private final Map<String, Duration> took = new ConcurrentHashMap<>();
+
+    @Override
+    public void launcherSessionOpened(LauncherSession session) {
+        session.getLauncher().registerTestExecutionListeners(this);
+    }
 
     @Override
     public void executionStarted(TestIdentifier test) {
@@ -32,14 +38,13 @@ public final class SlowestTests implements TestExecutionListener {
     }
 
     @Override
-    public void testPlanExecutionFinished(TestPlan plan) {
+    public void launcherSessionClosed(LauncherSession session) {
         took.entrySet().stream()
                 .filter(each -> each.getValue().toSeconds() >= 1)
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(PRINTED)
                 .forEach(each ->
                         System.out.printf("%6.1f s  %s%n", each.getValue().toMillis() / 1000.0, each.getKey()));
-        took.clear();
     }
 
     private static String name(TestIdentifier test) {
