@@ -3,6 +3,7 @@ package dev.topoxy.app.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -33,6 +34,7 @@ final class AdminClient {
     private static final String ADMIN = "admin";
     private static final String CLUSTER = "cluster";
     private static final String DEFAULT_SERVER = "http://127.0.0.1:9190";
+    private static final String LISTEN_VARIABLE = "TOPOXY_ADMIN_LISTEN";
     private static final String TOKEN_VARIABLE = "TOPOXY_ADMIN_TOKEN";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -56,13 +58,28 @@ final class AdminClient {
 
     /** Creates a client for the server in the options, with the token from the environment. */
     AdminClient(CommandLine options, Map<String, String> environment) throws CommandException {
-        String url = options.getOptionValue(ADMIN, DEFAULT_SERVER);
+        String url = options.hasOption(ADMIN) ? options.getOptionValue(ADMIN) : defaultServer(environment);
         server = url.endsWith("/") ? url : url + "/";
         token = Optional.ofNullable(environment.get(TOKEN_VARIABLE)).filter(text -> !text.isBlank());
         cluster = Optional.ofNullable(options.getOptionValue(CLUSTER));
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
         TlsOptions.context(options).ifPresent(builder::sslContext);
         http = builder.build();
+    }
+
+    /** Returns the default URL of a proxy that was started with the same environment. */
+    private static String defaultServer(Map<String, String> environment) throws CommandException {
+        String listen = environment.getOrDefault(LISTEN_VARIABLE, "").strip();
+        if (listen.isEmpty() || listen.equals("none")) {
+            return DEFAULT_SERVER;
+        }
+        try {
+            HostPort address = HostPort.parse(listen);
+            boolean wildcard = List.of("0.0.0.0", "::").contains(address.host());
+            return "http://" + (wildcard ? new HostPort("127.0.0.1", address.port()) : address);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(LISTEN_VARIABLE + ": " + e.getMessage());
+        }
     }
 
     /** Returns the name of the cluster in the options, or of the only cluster. */

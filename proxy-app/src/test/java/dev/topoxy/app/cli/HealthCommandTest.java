@@ -36,6 +36,22 @@ class HealthCommandTest {
     }
 
     @Test
+    void the_address_in_the_environment_is_the_default() throws Exception {
+        respond("/readyz", 200, "ready");
+        int port = server.getAddress().getPort();
+        for (String host : List.of("127.0.0.1", "0.0.0.0", "[::]")) {
+            assertThat(new HealthCommand().run(List.of(), Map.of("TOPOXY_ADMIN_LISTEN", host + ":" + port)))
+                    .isEqualTo("ready\n");
+        }
+
+        Map<String, String> invalid = Map.of("TOPOXY_ADMIN_LISTEN", "9190");
+        assertThat(new HealthCommand().run(List.of("--admin", "http://127.0.0.1:" + port), invalid))
+                .isEqualTo("ready\n");
+        assertThatThrownBy(() -> new HealthCommand().run(List.of(), invalid))
+                .hasMessage("TOPOXY_ADMIN_LISTEN: '9190' is not host:port");
+    }
+
+    @Test
     void the_reason_is_printed_if_the_proxy_is_unhealthy() {
         respond("/readyz", 503, "{\"status\":\"not ready\u001b[2J\"}");
         assertThatThrownBy(this::health)
