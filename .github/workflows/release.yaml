@@ -1,4 +1,4 @@
-# A tag like v1.2.3 is tested as every commit is, and released.
+# Tests a tag such as v1.2.3, then publishes the image, the Helm chart and the distribution. See CONTRIBUTING.md.
 name: Release
 on:
   push:
@@ -8,7 +8,7 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
         with:
@@ -20,6 +20,18 @@ jobs:
           cache: maven
       - run: .ci/run
       - run: .ci/release "${GITHUB_REF_NAME#v}"
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+        id: buildx
+      - uses: docker/login-action@v3
+        with:
+          registry: ${{ vars.REGISTRY }}
+          username: ${{ vars.REGISTRY_USERNAME }}
+          password: ${{ secrets.REGISTRY_TOKEN }}
+      - run: .ci/publish-image --platform linux/amd64,linux/arm64
+        env:
+          BUILDX_BUILDER: ${{ steps.buildx.outputs.name }}
+      # This step is last, so that a published chart never refers to a missing image.
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file target/release/NOTES.md target/release/*
         env:
           GH_TOKEN: ${{ github.token }}

@@ -7,6 +7,7 @@ import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks links and configurations in the documentation. */
 class DocumentsTest {
@@ -39,6 +41,7 @@ class DocumentsTest {
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
     private static final Pattern YAML = Pattern.compile("```yaml\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND = Pattern.compile("bin/topoxy\\b([^`|;)\\n]*)");
+    private static final Pattern IMAGE = Pattern.compile("(?:image: |IMAGE:-)([\\w./-]+/topoxy:[\\w.]+)");
     private static final Pattern ETC = Pattern.compile("/etc/topoxy/([\\w./-]+)");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
@@ -168,6 +171,20 @@ class DocumentsTest {
         assertThat(topoxy.run(arguments.toArray(String[]::new)))
                 .as(output.toString())
                 .isZero();
+    }
+
+    /** The tests of the chart check that {@code default.yaml} is what the chart installs. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"docs/sidecar.md", "docs/gateway.md", "docker/compose.yaml", "helm/src/test/resources/default.yaml"})
+    void manifests_use_an_image_that_a_release_publishes(String manifest) throws IOException {
+        Process script = new ProcessBuilder(ROOT.resolve(".ci/publish-image").toString(), "--dry-run").start();
+        String published = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(IMAGE.matcher(Files.readString(ROOT.resolve(manifest))).results())
+                .map(result -> result.group(1))
+                .isNotEmpty()
+                .isSubsetOf(published.lines().toList());
     }
 
     /** Replaces the plugins that readers would write. */
