@@ -1,8 +1,10 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.net.URI;
@@ -36,6 +38,7 @@ final class AdminClient {
     private static final String DEFAULT_SERVER = "http://127.0.0.1:9190";
     private static final String LISTEN_VARIABLE = "TOPOXY_ADMIN_LISTEN";
     private static final String TOKEN_VARIABLE = "TOPOXY_ADMIN_TOKEN";
+    private static final int PAGE_SIZE = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -103,6 +106,18 @@ final class AdminClient {
     /** Returns the body of a successful API response. */
     String get(String path) throws CommandException {
         return body(send("api/v1/" + path));
+    }
+
+    /** Returns the first page of a paginated list, with the items of all other pages added to {@code field}. */
+    JsonNode getAllPages(String path, String field) throws CommandException {
+        String query = path + "?limit=" + PAGE_SIZE + "&offset=";
+        JsonNode list = json(get(query + 0));
+        if (list.path(field) instanceof ArrayNode items) {
+            for (int offset = PAGE_SIZE; offset < list.path("total").asInt(); offset += PAGE_SIZE) {
+                json(get(query + offset)).path(field).forEach(items::add);
+            }
+        }
+        return list;
     }
 
     /** Returns the body of a successful API response, or empty if the path does not exist. */
@@ -193,6 +208,15 @@ final class AdminClient {
             return MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
             return MAPPER.createObjectNode();
+        }
+    }
+
+    /** Returns JSON as one line of ASCII text, which is safe to print in a terminal. */
+    static String text(JsonNode json) {
+        try {
+            return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(json) + "\n";
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the tree cannot be written", e);
         }
     }
 

@@ -1,15 +1,11 @@
 package dev.topoxy.app.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.core.log.LogText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
@@ -17,7 +13,6 @@ import org.apache.commons.cli.Options;
 final class GroupsCommand extends Command {
 
     private static final List<String> FORMATS = List.of("text", "json");
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     GroupsCommand() {
         super("groups", "List the Streams groups and the state of their topology descriptions.");
@@ -48,38 +43,18 @@ final class GroupsCommand extends Command {
         boolean json = choice(options, "format").equals("json");
         AdminClient client = new AdminClient(options, environment);
         String path = "clusters/" + AdminClient.encode(client.cluster()) + "/groups";
-        List<JsonNode> groups = new ArrayList<>();
-        int total;
-        do {
-            JsonNode page = AdminClient.json(client.get(path + "?limit=1000&offset=" + groups.size()));
-            total = page.path("total").asInt();
-            if (page.path("groups").isEmpty()) {
-                break;
-            }
-            page.path("groups").forEach(groups::add);
-        } while (groups.size() < total);
-        return json ? json(groups) : table(groups);
+        JsonNode list = client.getAllPages(path, "groups");
+        return json ? AdminClient.text(list) : table(list.path("groups"));
     }
 
     /** Returns one line per group. Names are escaped, because clients choose them. */
-    private static String table(List<JsonNode> groups) {
+    private static String table(JsonNode groups) {
         return groups.isEmpty()
                 ? "No Streams groups yet.\n"
-                : groups.stream()
+                : StreamSupport.stream(groups.spliterator(), false)
                         .map(group -> LogText.quoted(group.path("group").asText()) + "  "
                                 + group.path("state").asText() + "  "
                                 + LogText.escape(group.path("reason").asText()) + "\n")
                         .collect(Collectors.joining());
-    }
-
-    /** Returns the groups as one response of the API. Everything that is not ASCII is escaped. */
-    private static String json(List<JsonNode> groups) {
-        ObjectNode all = MAPPER.createObjectNode().put("total", groups.size()).put("offset", 0);
-        all.set("groups", MAPPER.createArrayNode().addAll(groups));
-        try {
-            return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(all) + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("the tree cannot be written", e);
-        }
     }
 }

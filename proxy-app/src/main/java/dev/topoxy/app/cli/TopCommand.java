@@ -48,10 +48,10 @@ final class TopCommand extends Command {
         boolean json = choice(options, "format").equals("json");
         AdminClient client = new AdminClient(options, environment);
         View view = new View(client, "clusters/" + AdminClient.encode(client.cluster()) + "/applications");
-        if (json) {
-            return client.get(view.path + "?limit=1000");
-        }
         view.refresh();
+        if (json) {
+            return AdminClient.text(view.list);
+        }
         Optional<Terminal> terminal = options.hasOption("once") ? Optional.empty() : Terminal.open();
         if (terminal.isEmpty()) {
             return String.join("\n", TopScreen.applications(view.list, Integer.MAX_VALUE)) + "\n";
@@ -81,7 +81,7 @@ final class TopCommand extends Command {
 
         void refresh() throws CommandException {
             refreshedNanos = System.nanoTime();
-            list = AdminClient.json(client.get(path + "?limit=1000"));
+            list = client.getAllPages(path, "applications");
             if (details.isPresent()) {
                 details = Optional.of(AdminClient.json(client.get(path + "/" + AdminClient.encode(selected))));
             }

@@ -9,10 +9,10 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Presses keys while the list of applications changes. */
 class TopCommandTest {
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -39,6 +39,25 @@ class TopCommandTest {
     @AfterEach
     void close() {
         server.stop(0);
+    }
+
+    @Test
+    void applications_on_all_pages_of_the_api_are_listed() throws Exception {
+        server.createContext("/api/v1/clusters/main/applications", exchange -> {
+            boolean second = exchange.getRequestURI().getQuery().endsWith("offset=1000");
+            List<String> page = (second ? IntStream.of(1000) : IntStream.range(0, 1000))
+                    .mapToObj(i -> application("shop-" + i))
+                    .toList();
+            byte[] body = ("{\"total\": 1001, \"applications\": " + page + "}").getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        String admin = "http://127.0.0.1:" + server.getAddress().getPort();
+        for (String format : List.of("text", "json")) {
+            List<String> arguments = List.of("--admin", admin, "--cluster", "main", "--once", "--format", format);
+            assertThat(new TopCommand().run(arguments, Map.of())).contains("shop-0", "shop-999", "shop-1000");
+        }
     }
 
     @Test
