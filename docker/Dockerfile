@@ -8,12 +8,14 @@ ARG JAVA_BASE=eclipse-temurin:25-jdk
 # "bare" only contains the C library. You can use any other base that has glibc.
 ARG RUNTIME_BASE=bare
 
-FROM ${MAVEN_BASE} AS source
+# The distribution is the same for all platforms, so it is compiled once and without emulation.
+FROM --platform=${BUILDPLATFORM} ${MAVEN_BASE} AS source
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2/repository \
     rm -f proxy-app/target/topoxy-*.tar.gz \
-    && mvn -B -q -ntp -DskipTests -pl proxy-app -am package \
+    && mvn -B -q -ntp -DskipTests -Dspotless.check.skip -Dcompiler.checks=-XDcompilePolicy=simple \
+        -pl proxy-app -am package \
     && mkdir /distribution && cp proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM scratch AS target
@@ -21,7 +23,7 @@ COPY proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM ${DISTRIBUTION} AS distribution
 
-FROM ${JAVA_BASE} AS made
+FROM ${JAVA_BASE} AS build
 # java.sql and java.xml are for plugins. --ignore-modified-runtime allows base images with additional CA certificates.
 RUN --mount=type=bind,source=docker/options,target=/options \
     jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages \
@@ -59,7 +61,7 @@ RUN mkdir -p /bare/etc /bare/tmp /bare/var/lib/dpkg/status.d \
     && chmod 1777 /bare/tmp
 
 FROM scratch AS bare
-COPY --from=made /bare /
+COPY --from=build /bare /
 
 FROM ${RUNTIME_BASE}
 ARG VERSION=unknown
@@ -71,8 +73,8 @@ LABEL org.opencontainers.image.title="Topoxy" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}" \
       org.opencontainers.image.created="${CREATED}"
-COPY --from=made /opt/java /opt/java
-COPY --from=made /opt/topoxy /opt/topoxy
+COPY --from=build /opt/java /opt/java
+COPY --from=build /opt/topoxy /opt/topoxy
 ENV PATH=/opt/java/bin
 WORKDIR /opt/topoxy
 USER 65532:65532
