@@ -105,7 +105,7 @@ tls:
   clientCaSecret: ""
   # Key of the CA certificates in the Secret.
   clientCaKey: ca.crt
-  # Further settings of `clusters[].tls`, such as `ssl.enabled.protocols`.
+  # Additional settings of `clusters[].tls`, such as `ssl.enabled.protocols`.
   settings: {}
   certManager:
     # Requests the certificate from cert-manager.
@@ -117,7 +117,7 @@ tls:
       kind: Issuer
       # API group of the issuer.
       group: cert-manager.io
-    # Validity of the certificate.
+    # Lifetime of the certificate.
     duration: 2160h
     # Time before expiry at which the certificate is renewed. Topoxy reloads it automatically.
     renewBefore: 360h
@@ -179,7 +179,7 @@ jvm:
   heap: 64m
   # Maximum memory for network buffers.
   directMemory: 256m
-  # Further Java options. To change the garbage collector, start with `-XX:-UseSerialGC`.
+  # Additional Java options. To change the garbage collector, start with `-XX:-UseSerialGC`.
   options: []
 
 resources:
@@ -192,11 +192,11 @@ resources:
   limits:
     memory: 512Mi
 
-# Further environment variables, for `${VARIABLE}` in settings.
+# Additional environment variables, for `${VARIABLE}` in settings.
 env: []
-# Further volumes, for example with plugins.
+# Additional volumes, for example with plugins.
 extraVolumes: []
-# Mounts of the further volumes. Mount plugins at `/opt/topoxy/plugins`.
+# Mounts for `extraVolumes`. Mount plugins at `/opt/topoxy/plugins`.
 extraVolumeMounts: []
 
 # Number of gateways. Ignored with `autoscaling`.
@@ -274,7 +274,7 @@ monitoring:
   dashboard:
     # Creates a ConfigMap with the Grafana dashboard in docs/monitoring.
     enabled: false
-    # Labels that the sidecar of Grafana selects.
+    # Labels that Grafana's sidecar selects.
     labels:
       grafana_dashboard: "1"
     # Annotations of the ConfigMap.
@@ -298,7 +298,7 @@ injection:
   apiVersion: ""
   # Pods with this label get the sidecar.
   label: topoxy.dev/inject
-  # Value of the label. Must be different for each release.
+  # Value of `injection.label`. Must be different for each release.
   labelValue: "true"
   # Restricts the injection to namespaces with these labels.
   namespaceLabels: {}
