@@ -45,6 +45,7 @@ services:
   customers:
     <<: &example
       image: ${EXAMPLE_IMAGE:-topoxy/example:latest}
+      pull_policy: never        # Built below, and not published.
       environment:
         BOOTSTRAP_SERVERS: topoxy:19092
       depends_on: [topoxy]
