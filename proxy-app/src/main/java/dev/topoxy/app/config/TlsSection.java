@@ -72,12 +72,12 @@ final class TlsSection {
             "ssl.truststore.password.file", Types.FILE, "none", "File that contains the password of the truststore.");
     private static final Key<List<String>> PROTOCOLS = Key.of(
             "ssl.enabled.protocols",
-            new ListOf<>(new Single<>("of TLSv1.2, TLSv1.3", TlsSection::protocol)),
+            new ListOf<>(new Single<>("one of TLSv1.2, TLSv1.3", TlsSection::protocol)),
             String.join(",", TlsSettings.DEFAULT_PROTOCOLS),
             "Enabled TLS versions.");
     private static final Key<List<String>> CIPHER_SUITES = Key.optional(
             "ssl.cipher.suites",
-            new ListOf<>(new Single<>("names like TLS_AES_256_GCM_SHA384", text -> text)),
+            new ListOf<>(new Single<>("a name such as TLS_AES_256_GCM_SHA384", text -> text)),
             "secure defaults",
             "Enabled cipher suites, in order of preference.");
     private static final Key<ClientAuthentication> CLIENT_AUTH = Key.of(
