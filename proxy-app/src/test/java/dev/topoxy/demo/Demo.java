@@ -1,5 +1,7 @@
 package dev.topoxy.demo;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -9,11 +11,15 @@ import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 
@@ -27,6 +33,8 @@ final class Demo {
     private static final int LISTEN = 19092;
     private static final int ADMIN = 9190;
     private static final int DEBUG = 5005;
+    private static final int PARTITIONS = 4;
+    private static final int VISIBLE_LAG = 1_000;
     private static final String SHOP = "shop";
     private static final Path EXAMPLES =
             Workspace.module().resolveSibling("examples").resolve("shop");
@@ -76,7 +84,7 @@ final class Demo {
                     say("To see a changed file of the page in " + RESOURCES + ", reload the page.");
                     say("");
                 }
-                showApplications(proxy.bootstrap());
+                showApplications(proxy.bootstrap(), admin);
             } catch (RuntimeException e) {
                 logs.save(cluster.broker().log());
                 throw e;
@@ -108,7 +116,7 @@ final class Demo {
                 """.formatted(admin, brokers, listen));
     }
 
-    private void showApplications(String bootstrap) throws InterruptedException, IOException {
+    private void showApplications(String bootstrap, String admin) throws InterruptedException, IOException {
         say("Starting the applications \"shop\" and \"dashboard\" with bootstrap.servers=" + bootstrap + " ...");
         try (ChildJvm customers = example(bootstrap, "Customers");
                 ChildJvm dashboard = startedAfter(customers, bootstrap);
@@ -116,8 +124,9 @@ final class Demo {
             awaitLine(shop, "shop, version 1: RUNNING");
             awaitLine(dashboard, "dashboard: RUNNING");
             NativeTopology.awaitAvailable(bootstrap, SHOP);
-            say("Both are running. Their first numbers arrive within 15 seconds.");
-            say("The shop is too slow for one partition of \"orders\". Select \"shop\" on the page to see which one.");
+            say("Both are running. Waiting for their first numbers ...");
+            showLag(admin);
+            say("The shop cannot keep up with the busiest partition. Select \"shop\" on the page to watch its lag grow.");
             say("Topoxy ignores short peaks, so it takes about five minutes to report this as a problem.");
             say("");
             if (exit) {
@@ -130,6 +139,35 @@ final class Demo {
             }
             deploy(bootstrap, shop);
         }
+    }
+
+    /** Prints the lag of each partition as soon as the shop is behind. */
+    private static void showLag(String admin) {
+        Map<Integer, Long> lags = Awaitility.await("the lag of the shop")
+                .atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> lagOfOrders(admin),
+                        found -> found.size() == PARTITIONS && Collections.max(found.values()) >= VISIBLE_LAG);
+        say("");
+        lags.forEach((partition, lag) -> say("    orders, partition %d: %,7d records behind".formatted(partition, lag)));
+        say("");
+    }
+
+    private static Map<Integer, Long> lagOfOrders(String admin) throws IOException {
+        Map<Integer, Long> lags = new TreeMap<>();
+        URI shop = URI.create("http://" + admin + "/api/v1/clusters/demo/applications/" + SHOP);
+        try (InputStream body = shop.toURL().openStream()) {
+            for (JsonNode topic : new ObjectMapper().readTree(body).path("topics")) {
+                if (topic.path("topic").asText().equals("orders")) {
+                    for (JsonNode each : topic.path("partitions")) {
+                        lags.put(each.path("partition").asInt(), each.path("lag").asLong());
+                    }
+                }
+            }
+        }
+        return lags;
     }
 
     /** The topics must exist before a Streams application starts. */
