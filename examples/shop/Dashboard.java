@@ -35,7 +35,7 @@ public final class Dashboard {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream("sales")
                 .groupBy((customer, sale) -> "all", Grouped.as("everything"))
-                .windowedBy(TimeWindows.ofSizeWithNoGrace(Duration.ofMinutes(1)))
+                .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(1), Duration.ofDays(1)))
                 .count(Materialized.as("sales-per-minute"))
                 .toStream((minute, count) -> minute.window().startTime().toString())
                 .mapValues(Object::toString)
