@@ -1,8 +1,11 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -33,7 +36,9 @@ final class AdminClient {
     private static final String ADMIN = "admin";
     private static final String CLUSTER = "cluster";
     private static final String DEFAULT_SERVER = "http://127.0.0.1:9190";
+    private static final String LISTEN_VARIABLE = "TOPOXY_ADMIN_LISTEN";
     private static final String TOKEN_VARIABLE = "TOPOXY_ADMIN_TOKEN";
+    private static final int PAGE_SIZE = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -56,13 +61,28 @@ final class AdminClient {
 
     /** Creates a client for the server in the options, with the token from the environment. */
     AdminClient(CommandLine options, Map<String, String> environment) throws CommandException {
-        String url = options.getOptionValue(ADMIN, DEFAULT_SERVER);
+        String url = options.hasOption(ADMIN) ? options.getOptionValue(ADMIN) : defaultServer(environment);
         server = url.endsWith("/") ? url : url + "/";
         token = Optional.ofNullable(environment.get(TOKEN_VARIABLE)).filter(text -> !text.isBlank());
         cluster = Optional.ofNullable(options.getOptionValue(CLUSTER));
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
         TlsOptions.context(options).ifPresent(builder::sslContext);
         http = builder.build();
+    }
+
+    /** Returns the default URL of a proxy that was started with the same environment. */
+    private static String defaultServer(Map<String, String> environment) throws CommandException {
+        String listen = environment.getOrDefault(LISTEN_VARIABLE, "").strip();
+        if (listen.isEmpty() || listen.equals("none")) {
+            return DEFAULT_SERVER;
+        }
+        try {
+            HostPort address = HostPort.parse(listen);
+            boolean wildcard = List.of("0.0.0.0", "::").contains(address.host());
+            return "http://" + (wildcard ? new HostPort("127.0.0.1", address.port()) : address);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(LISTEN_VARIABLE + ": " + e.getMessage());
+        }
     }
 
     /** Returns the name of the cluster in the options, or of the only cluster. */
@@ -86,6 +106,18 @@ final class AdminClient {
     /** Returns the body of a successful API response. */
     String get(String path) throws CommandException {
         return body(send("api/v1/" + path));
+    }
+
+    /** Returns the first page of a paginated list, with the items of all other pages added to {@code field}. */
+    JsonNode getAllPages(String path, String field) throws CommandException {
+        String query = path + "?limit=" + PAGE_SIZE + "&offset=";
+        JsonNode list = json(get(query + 0));
+        if (list.path(field) instanceof ArrayNode items) {
+            for (int offset = PAGE_SIZE; offset < list.path("total").asInt(); offset += PAGE_SIZE) {
+                json(get(query + offset)).path(field).forEach(items::add);
+            }
+        }
+        return list;
     }
 
     /** Returns the body of a successful API response, or empty if the path does not exist. */
@@ -176,6 +208,15 @@ final class AdminClient {
             return MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
             return MAPPER.createObjectNode();
+        }
+    }
+
+    /** Returns JSON as one line of ASCII text, which is safe to print in a terminal. */
+    static String text(JsonNode json) {
+        try {
+            return MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).writeValueAsString(json) + "\n";
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the tree cannot be written", e);
         }
     }
 
