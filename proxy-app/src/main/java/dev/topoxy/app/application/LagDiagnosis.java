@@ -126,6 +126,10 @@ final class LagDiagnosis {
         }
         List<Lag> lags =
                 metrics.lags().stream().filter(lag -> lag.topic().equals(topic)).toList();
+        if (lags.stream().mapToLong(Lag::records).sum() < SMALL_LAG) {
+            // The application has caught up, even if the history does not show it yet.
+            return;
+        }
         // Consumers update their lag when they ask for records, and the first value after that may be low.
         double waiting = history.highest(MINUTES);
         double consumed = application

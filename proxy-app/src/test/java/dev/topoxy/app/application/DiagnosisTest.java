@@ -105,6 +105,12 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_lag_that_has_just_disappeared_is_no_problem() {
+        metrics.lag(minutesAgo -> minutesAgo == 0 ? 0 : Math.max(0, 118_000 - 27_000 * minutesAgo));
+        assertThat(Diagnosis.of(shop())).isEmpty();
+    }
+
+    @Test
     void a_long_lag_is_reported_even_if_it_no_longer_grows() {
         metrics.lag(minutesAgo -> 2_000_000);
         assertThat(only(Kind.FALLING_BEHIND).text()).isEqualTo("2.0 M records, not shrinking for 60 min.");
