@@ -49,14 +49,14 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("dev.topoxy.app..");
 
-    /** The base class for plugins uses the push tracking of the filters internally. */
+    /** The base class for plugins uses the push tracking and the backoff of the filters internally. */
     @ArchTest
     static final ArchRule the_plugin_interface_does_not_depend_on_the_core_or_the_filters = noClasses()
             .that()
             .resideInAPackage("dev.topoxy.plugin..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("dev.topoxy.core..", "io.netty..")
-                    .or(FILTERS.and(not(resideInAPackage("dev.topoxy.filters.push..")))))
+                    .or(FILTERS.and(not(resideInAnyPackage("..filters.push", "..filters.retry")))))
             .allowEmptyShould(true);
 
     @ArchTest

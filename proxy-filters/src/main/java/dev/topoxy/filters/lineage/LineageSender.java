@@ -4,7 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.http.HttpSender;
 import dev.topoxy.filters.http.NoResponseException;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.store.DamagedDocumentException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

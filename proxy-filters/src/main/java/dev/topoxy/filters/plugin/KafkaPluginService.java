@@ -1,10 +1,10 @@
 package dev.topoxy.filters.plugin;
 
-import dev.topoxy.filters.push.Backoff;
 import dev.topoxy.filters.push.DescriptionTracker;
 import dev.topoxy.filters.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.push.DescriptionTracker.Status;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.store.TopologyHistory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

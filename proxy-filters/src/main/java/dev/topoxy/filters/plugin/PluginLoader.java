@@ -1,7 +1,7 @@
 package dev.topoxy.filters.plugin;
 
 import dev.topoxy.filters.TopologyDescriptionSettings;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.store.BuiltInStores;
 import dev.topoxy.filters.store.HistoryStore;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;

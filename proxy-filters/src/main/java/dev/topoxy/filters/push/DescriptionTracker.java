@@ -4,6 +4,7 @@ import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 /**
  * Tracks for plugins which descriptions are stored or permanently rejected, and when a member was last asked for one.
  * {@code PushDecision} in {@code dev.topoxy.filters.topology} calls the plugin and decides whether a member is asked.
- * {@code Backoff} also serves retries of other packages.
  */
 @NullMarked
 package dev.topoxy.filters.push;

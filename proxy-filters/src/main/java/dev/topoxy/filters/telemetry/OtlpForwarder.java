@@ -4,7 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.http.HttpSender;
 import dev.topoxy.filters.http.NoResponseException;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,7 +10,7 @@ import dev.topoxy.filters.plugin.PluginListener;
 import dev.topoxy.filters.plugin.PluginLoader;
 import dev.topoxy.filters.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.plugin.TopologyVersion;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.LogLines;

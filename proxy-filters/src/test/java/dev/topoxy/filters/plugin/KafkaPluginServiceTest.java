@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.LogLines;
 import dev.topoxy.filters.testplugins.ManualClock;

@@ -8,6 +8,7 @@ import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.push.DescriptionTracker.Status;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.testplugins.ManualClock;
 import java.util.ArrayList;
 import java.util.concurrent.CountDownLatch;

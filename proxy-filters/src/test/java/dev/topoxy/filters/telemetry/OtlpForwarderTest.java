@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.testplugins.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.store.kafka;
 
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.push.Backoff;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.store.TopologyHistory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.push;
+package dev.topoxy.filters.retry;
 
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
