@@ -1,9 +1,8 @@
 package dev.topoxy.core.log;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.cache.LRUCache;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -23,14 +22,7 @@ public final class RateLimitedLog {
     private final LongSupplier nanoClock;
 
     /** Messages by their hash codes, because clients can make messages long. */
-    private final Map<Long, Message> messages = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Message> eldest) {
-            return size() > MAX_REMEMBERED;
-        }
-    };
+    private final LRUCache<Long, Message> messages = new LRUCache<>(MAX_REMEMBERED);
 
     private long intervalStart;
     private int logged;
