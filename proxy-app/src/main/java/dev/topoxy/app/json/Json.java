@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.core.log.LogText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -148,12 +149,7 @@ public final class Json {
         /** Returns the escape sequence of a character outside ASCII, or null if it needs none. */
         @Override
         public @Nullable SerializableString getEscapeSequence(int c) {
-            boolean unsafe = c < '\u00a0'
-                    || c == '\u2028'
-                    || c == '\u2029'
-                    || Character.getType(c) == Character.FORMAT
-                    || Character.isSurrogate((char) c);
-            return unsafe ? new SerializedString(String.format("\\u%04x", c)) : null;
+            return LogText.isUnsafe(c) ? new SerializedString(String.format("\\u%04x", c)) : null;
         }
     }
 }

@@ -67,7 +67,8 @@ public final class LogText {
         return quoted(cause.toString());
     }
 
-    private static boolean isUnsafe(int c) {
+    /** Returns whether a code point is invisible, ends a line, or changes how other text is displayed. */
+    public static boolean isUnsafe(int c) {
         if (c >= ' ' && c < 0x7f) {
             return false;
         }
