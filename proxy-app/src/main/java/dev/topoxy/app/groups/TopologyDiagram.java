@@ -6,6 +6,7 @@ import dev.topoxy.app.drawing.Diagram.Kind;
 import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.app.drawing.Diagram.Shape;
 import dev.topoxy.filters.description.InternalTopics;
+import dev.topoxy.filters.description.TopologyNames;
 import dev.topoxy.filters.group.PartialTopology;
 import java.util.Collection;
 import java.util.HashMap;
@@ -172,10 +173,10 @@ public final class TopologyDiagram {
 
     /** Returns a note about information that pushed descriptions do not contain. */
     private static String note(Node node) {
-        if (node instanceof Source source && source.topics().isEmpty()) {
+        if (TopologyNames.isPatternSource(node)) {
             return "topics by pattern";
         }
-        if (node instanceof Sink sink && sink.topic().isEmpty()) {
+        if (TopologyNames.isDynamicSink(node)) {
             return "topic chosen per record";
         }
         return "";

@@ -3,24 +3,16 @@ package dev.topoxy.app.groups;
 import dev.topoxy.filters.description.DescriptionCodec;
 import dev.topoxy.filters.description.DescriptionHeapSize;
 import dev.topoxy.filters.description.InternalTopics;
+import dev.topoxy.filters.description.TopologyNames;
 import dev.topoxy.filters.store.DescriptionVersion;
 import dev.topoxy.filters.store.GroupDocument;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /**
  * A summary of a group's newest description, for lists and searches. Lists are sorted.
@@ -62,24 +54,18 @@ public record TopologySummary(
      */
     static TopologySummary of(GroupDocument document, StreamsGroupTopologyDescription description) {
         DescriptionVersion current = document.current();
-        Collector collector = new Collector(InternalTopics.of(description));
-        for (Subtopology subtopology : description.subtopologies()) {
-            collector.add(subtopology.nodes());
-        }
-        for (GlobalStore store : description.globalStores()) {
-            collector.add(Set.of(store.source(), store.processor()));
-        }
+        InternalTopics internal = InternalTopics.of(description);
         return new TopologySummary(
                 current.digest(),
                 bytes(description),
                 current.storedAt(),
                 document.versions().size(),
                 description.subtopologies().size(),
-                collector.nodes,
-                List.copyOf(collector.reads),
-                List.copyOf(collector.writes),
-                collector.internalTopics.all().stream().sorted().toList(),
-                List.copyOf(collector.stores));
+                (int) TopologyNames.allNodes(description).count(),
+                internal.excludeFrom(TopologyNames.allSourceTopics(description)),
+                internal.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())),
+                internal.all().stream().sorted().toList(),
+                List.copyOf(TopologyNames.allStores(description)));
     }
 
     /**
@@ -105,34 +91,5 @@ public record TopologySummary(
     private static int bytes(StreamsGroupTopologyDescription description) {
         return DescriptionCodec.encode(description)
                 .size(new ObjectSerializationCache(), ApiKeys.STREAMS_GROUP_DESCRIBE.latestVersion());
-    }
-
-    private static final class Collector {
-        private final InternalTopics internalTopics;
-        private final Set<String> reads = new TreeSet<>();
-        private final Set<String> writes = new TreeSet<>();
-        private final Set<String> stores = new TreeSet<>();
-        private int nodes;
-
-        Collector(InternalTopics internalTopics) {
-            this.internalTopics = internalTopics;
-        }
-
-        void add(Collection<? extends Node> more) {
-            for (Node node : more) {
-                nodes++;
-                if (node instanceof Source source) {
-                    source.topics().stream()
-                            .filter(topic -> !internalTopics.contains(topic))
-                            .forEach(reads::add);
-                } else if (node instanceof Sink sink) {
-                    sink.topic()
-                            .filter(topic -> !internalTopics.contains(topic))
-                            .ifPresent(writes::add);
-                } else if (node instanceof Processor processor) {
-                    stores.addAll(processor.stores());
-                }
-            }
-        }
     }
 }

@@ -103,18 +103,13 @@ public final class DescriptionCodec {
     }
 
     private static StreamsGroupDescribeResponseData.TopologyDescriptionNode encode(Node node) {
-        var message = new StreamsGroupDescribeResponseData.TopologyDescriptionNode()
+        return new StreamsGroupDescribeResponseData.TopologyDescriptionNode()
                 .setName(node.name())
                 .setNodeType(nodeType(node))
+                .setSourceTopics(new ArrayList<>(TopologyNames.sourceTopicsOf(node)))
+                .setSinkTopic(TopologyNames.sinkTopicOf(node).orElse(null))
+                .setStores(new ArrayList<>(TopologyNames.storesOf(node)))
                 .setSuccessors(new ArrayList<>(node.successors()));
-        if (node instanceof Source source) {
-            message.setSourceTopics(new ArrayList<>(source.topics()));
-        } else if (node instanceof Processor processor) {
-            message.setStores(new ArrayList<>(processor.stores()));
-        } else if (node instanceof Sink sink) {
-            sink.topic().ifPresent(message::setSinkTopic);
-        }
-        return message;
     }
 
     /** Returns the value of the {@code NodeType} field for a node. */

@@ -8,8 +8,6 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
 /** Computes a digest of a description that does not depend on the order of its elements. */
@@ -53,12 +51,6 @@ public final class DescriptionDigest {
 
     private static void add(Digest digest, Node node) {
         digest.add(node.name()).addDistinct(node.successors()).add(DescriptionCodec.nodeType(node));
-        if (node instanceof Source source) {
-            digest.addDistinct(source.topics());
-        } else if (node instanceof Processor processor) {
-            digest.addDistinct(processor.stores());
-        } else if (node instanceof Sink sink) {
-            digest.addDistinct(sink.topic().stream().toList());
-        }
+        digest.addDistinct(node instanceof Processor ? TopologyNames.storesOf(node) : TopologyNames.topicsOf(node));
     }
 }

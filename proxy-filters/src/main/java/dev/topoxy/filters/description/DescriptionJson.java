@@ -81,15 +81,12 @@ public final class DescriptionJson {
     }
 
     private static void write(Node node, JsonGenerator json) throws IOException {
-        Set<String> topics = node instanceof Source source ? source.topics() : Set.of();
-        Set<String> stores = node instanceof Processor processor ? processor.stores() : Set.of();
-        Optional<String> topic = node instanceof Sink sink ? sink.topic() : Optional.empty();
         json.writeStartObject();
         json.writeStringField(NAME, node.name());
         json.writeNumberField(NODE_TYPE, DescriptionCodec.nodeType(node));
-        write(SOURCE_TOPICS, topics, json);
-        json.writeStringField(SINK_TOPIC, topic.orElse(null));
-        write(STORES, stores, json);
+        write(SOURCE_TOPICS, TopologyNames.sourceTopicsOf(node), json);
+        json.writeStringField(SINK_TOPIC, TopologyNames.sinkTopicOf(node).orElse(null));
+        write(STORES, TopologyNames.storesOf(node), json);
         write(SUCCESSORS, node.successors(), json);
         json.writeEndObject();
     }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.description;
 
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -37,6 +38,11 @@ public final class InternalTopics {
 
     public boolean contains(String topic) {
         return topics.contains(topic);
+    }
+
+    /** Returns the given topics without the internal ones, in the same order. */
+    public List<String> excludeFrom(Collection<String> names) {
+        return names.stream().filter(name -> !contains(name)).toList();
     }
 
     /** Returns all internal topics in no particular order. */

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
@@ -66,7 +66,7 @@ final class JobEventWriter {
 
     private void writeEvent(JsonGenerator json, StoredDescription stored, StreamsGroupTopologyDescription description)
             throws IOException {
-        Topics topics = new Topics(description);
+        InternalTopics internal = InternalTopics.of(description);
         json.writeStartObject();
         json.writeStringField(
                 "eventTime", stored.time().truncatedTo(ChronoUnit.MILLIS).toString());
@@ -77,12 +77,12 @@ final class JobEventWriter {
         json.writeStringField("name", stored.groupId());
         json.writeObjectFieldStart("facets");
         writeJobType(json);
-        writeTopology(json, stored.version().id().toString(), description, topics);
+        writeTopology(json, stored.version().id().toString(), description, internal);
         writeStores(json, description);
         json.writeEndObject();
         json.writeEndObject();
-        writeDatasets(json, "inputs", topics.inputs);
-        writeDatasets(json, "outputs", topics.outputs);
+        writeDatasets(json, "inputs", internal.excludeFrom(TopologyNames.allSourceTopics(description)));
+        writeDatasets(json, "outputs", internal.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())));
         json.writeEndObject();
     }
 
@@ -112,7 +112,7 @@ final class JobEventWriter {
     }
 
     private static void writeTopology(
-            JsonGenerator json, String id, StreamsGroupTopologyDescription description, Topics topics)
+            JsonGenerator json, String id, StreamsGroupTopologyDescription description, InternalTopics internal)
             throws IOException {
         startFacet(json, "topoxy_topology", TOPOXY_SCHEMAS + "TopoxyTopologyJobFacet");
         json.writeStringField("topologyDescriptionId", id);
@@ -128,9 +128,9 @@ final class JobEventWriter {
             json.writeEndObject();
         }
         json.writeEndArray();
-        writeNames(json, "internalTopics", topics.internal);
-        writeNames(json, "dynamicSinks", topics.dynamicSinks);
-        writeNames(json, "patternSources", topics.patternSources);
+        writeNames(json, "internalTopics", internal.all());
+        writeNames(json, "dynamicSinks", nodeNames(description, TopologyNames::isDynamicSink));
+        writeNames(json, "patternSources", nodeNames(description, TopologyNames::isPatternSource));
         json.writeEndObject();
     }
 
@@ -188,39 +188,10 @@ final class JobEventWriter {
         json.writeEndArray();
     }
 
-    /** The topics of a topology by their role, and the nodes whose topics are unknown. */
-    private static final class Topics {
-        private final Set<String> inputs = new TreeSet<>();
-        private final Set<String> outputs = new TreeSet<>();
-        private final Set<String> internal = new TreeSet<>();
-
-        /** Sinks that choose the topic of each record. */
-        private final Set<String> dynamicSinks = new TreeSet<>();
-
-        /** Sources that subscribe to a pattern. Clients describe them as sources without topics. */
-        private final Set<String> patternSources = new TreeSet<>();
-
-        private Topics(StreamsGroupTopologyDescription description) {
-            internal.addAll(InternalTopics.of(description).all());
-            for (Subtopology subtopology : description.subtopologies()) {
-                subtopology.nodes().forEach(this::add);
-            }
-            for (GlobalStore store : description.globalStores()) {
-                add(store.source());
-            }
-            inputs.removeAll(internal);
-            outputs.removeAll(internal);
-        }
-
-        private void add(Node node) {
-            if (node instanceof Source source) {
-                inputs.addAll(source.topics());
-                if (source.topics().isEmpty()) {
-                    patternSources.add(source.name());
-                }
-            } else if (node instanceof Sink sink) {
-                sink.topic().ifPresentOrElse(outputs::add, () -> dynamicSinks.add(sink.name()));
-            }
-        }
+    private static List<String> nodeNames(StreamsGroupTopologyDescription description, Predicate<Node> filter) {
+        return TopologyNames.allNodes(description)
+                .filter(filter)
+                .map(Node::name)
+                .toList();
     }
 }
