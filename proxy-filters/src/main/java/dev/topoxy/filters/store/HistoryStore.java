@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -51,14 +49,6 @@ public abstract class HistoryStore extends TopologyDescriptionStore
     /** Heap bytes of a call that waits until the store has been read, excluding the group id. */
     private static final int BYTES_PER_WAITING_CALL = 1_000;
 
-    /**
-     * Maximum number of groups that a sweep updates or expires at the same time. Limits the memory of a sweep over
-     * thousands of groups.
-     */
-    private static final int MAX_CONCURRENT_CHANGES = 100;
-
-    private static final int SWEEP_TIMEOUT_SECONDS = 10;
-
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
     /** Divisor of the expiry. The result is how far the stored time of a group's last heartbeat may lag behind. */
@@ -78,7 +68,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
     private final StoreMemory memory;
     private final SummaryIndex index;
     private final SerialExecutor executor = new SerialExecutor();
-    private final Semaphore sweeping = new Semaphore(MAX_CONCURRENT_CHANGES);
+    private final SweepThrottle throttle = new SweepThrottle();
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
     private final InstantSource wallClock;
     private volatile int history = DEFAULT_HISTORY;
@@ -362,7 +352,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
     protected final CompletableFuture<Void> expire(String groupId) {
         Optional<GroupSummary> known = index.find(groupId);
         if (known.isPresent() && isExpired(known.get())) {
-            return paced(() -> remove(groupId));
+            return throttle.run(() -> remove(groupId));
         }
         boolean unused = known.map(this::register).orElse(false);
         return CompletableFuture.completedFuture(null);
@@ -402,22 +392,9 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         if (isOutdated) {
             logFailure(
                     "store the time of a group's last heartbeat",
-                    paced(() -> executor.submit(
+                    throttle.run(() -> executor.submit(
                             groupId, () -> touch(groupId, seen).thenRun(() -> updateLastSeen(groupId, seen)))));
         }
-    }
-
-    /** Runs one change of a sweep. If too many are in progress, blocks for a limited time first. */
-    private CompletableFuture<Void> paced(Supplier<CompletableFuture<Void>> change) {
-        try {
-            if (!sweeping.tryAcquire(SWEEP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                return CompletableFuture.failedFuture(new TimeoutException("the store is too slow"));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return CompletableFuture.failedFuture(e);
-        }
-        return change.get().whenComplete((done, failure) -> sweeping.release());
     }
 
     /** Logs a failed change of a sweep. A later sweep retries it. */
