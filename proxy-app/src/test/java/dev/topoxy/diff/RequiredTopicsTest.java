@@ -34,10 +34,10 @@ class RequiredTopicsTest {
         return ClientTopology.of("shop", builder.build()).joined();
     }
 
-    private static List<String> obstacles(
+    private static List<String> blockers(
             StreamsGroupHeartbeatRequestData.Topology joining, Map<String, Integer> partitions) {
         return new RequiredTopics(joining, partitions)
-                .obstacles().stream().map(Consequence::sentence).toList();
+                .blockers().stream().map(Consequence::sentence).toList();
     }
 
     @Test
@@ -46,15 +46,15 @@ class RequiredTopicsTest {
         var explicit = clicks(repartitioned -> repartitioned.withNumberOfPartitions(3), "clicks", "taps");
 
         assertThat(RequiredTopics.names(derived)).containsExactlyInAnyOrder("clicks", "taps", BY_USER, TOTALS);
-        assertThat(obstacles(derived, Map.of("clicks", 2, "taps", 4, BY_USER, 4)))
+        assertThat(blockers(derived, Map.of("clicks", 2, "taps", 4, BY_USER, 4)))
                 .isEmpty();
-        assertThat(obstacles(derived, Map.of("clicks", 2, "taps", 4, BY_USER, 2)))
+        assertThat(blockers(derived, Map.of("clicks", 2, "taps", 4, BY_USER, 2)))
                 .singleElement()
                 .asString()
                 .startsWith("CANNOT RUN: " + BY_USER + " has the wrong number of partitions. The new version needs 4");
-        assertThat(obstacles(explicit, Map.of("clicks", 2, "taps", 4, BY_USER, 3)))
+        assertThat(blockers(explicit, Map.of("clicks", 2, "taps", 4, BY_USER, 3)))
                 .isEmpty();
-        assertThat(obstacles(explicit, Map.of("clicks", 2, "taps", 4, BY_USER, 4)))
+        assertThat(blockers(explicit, Map.of("clicks", 2, "taps", 4, BY_USER, 4)))
                 .hasSize(1);
     }
 
@@ -62,11 +62,11 @@ class RequiredTopicsTest {
     void missing_and_unknown_topics_differ() {
         var clicks = clicks(repartitioned -> repartitioned, "clicks", "taps");
 
-        assertThat(obstacles(clicks, Map.of("clicks", 2, "taps", 0, BY_USER, 0)))
+        assertThat(blockers(clicks, Map.of("clicks", 2, "taps", 0, BY_USER, 0)))
                 .singleElement()
                 .asString()
                 .startsWith("CANNOT RUN: taps does not exist");
-        assertThat(obstacles(clicks, Map.of("clicks", 2, BY_USER, 4))).isEmpty();
+        assertThat(blockers(clicks, Map.of("clicks", 2, BY_USER, 4))).isEmpty();
     }
 
     @Test
@@ -76,13 +76,13 @@ class RequiredTopicsTest {
         var plain = ClientTopology.of("shop", builder.build()).joined();
         var repartitioned = clicks(topic -> topic.withNumberOfPartitions(8), "clicks");
 
-        assertThat(obstacles(plain, Map.of("clicks", 4, "taps", 8, TOTALS, 4)))
+        assertThat(blockers(plain, Map.of("clicks", 4, "taps", 8, TOTALS, 4)))
                 .singleElement()
                 .asString()
                 .startsWith("CANNOT RUN: " + TOTALS + " has the wrong number of partitions. The new version needs 8");
-        assertThat(obstacles(plain, Map.of("clicks", 4, "taps", 8, TOTALS, 8))).isEmpty();
-        assertThat(obstacles(plain, Map.of("clicks", 4, TOTALS, 4))).isEmpty();
-        assertThat(obstacles(repartitioned, Map.of("clicks", 4, BY_USER, 0, TOTALS, 4)))
+        assertThat(blockers(plain, Map.of("clicks", 4, "taps", 8, TOTALS, 8))).isEmpty();
+        assertThat(blockers(plain, Map.of("clicks", 4, TOTALS, 4))).isEmpty();
+        assertThat(blockers(repartitioned, Map.of("clicks", 4, BY_USER, 0, TOTALS, 4)))
                 .hasSize(1);
     }
 
@@ -94,13 +94,13 @@ class RequiredTopicsTest {
                 .to("orders-by-customer");
         var joining = ClientTopology.of("shop", builder.build()).joined();
 
-        assertThat(obstacles(joining, Map.of("orders", 8, "customers", 4)))
+        assertThat(blockers(joining, Map.of("orders", 8, "customers", 4)))
                 .singleElement()
                 .asString()
                 .startsWith("CANNOT RUN: ")
                 .contains("customers has 4, orders has 8");
-        assertThat(obstacles(joining, Map.of("orders", 4, "customers", 4))).isEmpty();
-        assertThat(obstacles(joining, Map.of("orders", 8))).isEmpty();
+        assertThat(blockers(joining, Map.of("orders", 4, "customers", 4))).isEmpty();
+        assertThat(blockers(joining, Map.of("orders", 8))).isEmpty();
     }
 
     /** The broker derives 8 partitions for the counts before it reduces those of the joined orders to 4. */
@@ -117,7 +117,7 @@ class RequiredTopicsTest {
                 .count();
         var joining = ClientTopology.of("shop", builder.build()).joined();
 
-        assertThat(obstacles(
+        assertThat(blockers(
                         joining,
                         Map.of(
                                 "orders", 8,
@@ -142,7 +142,7 @@ class RequiredTopicsTest {
                 .count();
         var joining = ClientTopology.of("shop", builder.build()).joined();
 
-        assertThat(obstacles(
+        assertThat(blockers(
                         joining,
                         Map.of(
                                 "orders", 4,
@@ -167,7 +167,7 @@ class RequiredTopicsTest {
                 JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofHours(1)));
         var joining = ClientTopology.of("shop", builder.build()).joined();
 
-        assertThat(obstacles(
+        assertThat(blockers(
                         joining,
                         Map.of(
                                 "orders", 2,

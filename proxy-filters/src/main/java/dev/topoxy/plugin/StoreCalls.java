@@ -11,7 +11,7 @@ final class StoreCalls {
 
     private StoreCalls() {}
 
-    static <T extends @Nullable Object> CompletableFuture<T> of(Call<T> call) {
+    static <T extends @Nullable Object> CompletableFuture<T> of(StoreCall<T> call) {
         try {
             CompletableFuture<T> future = call.run();
             return future != null
@@ -23,7 +23,7 @@ final class StoreCalls {
     }
 
     static <T extends @Nullable Object> void of(
-            Call<T> call, BiConsumer<? super T, ? super @Nullable Throwable> outcome) {
+            StoreCall<T> call, BiConsumer<? super T, ? super @Nullable Throwable> outcome) {
         CompletableFuture<T> unused = of(call).whenComplete(outcome);
     }
 
@@ -38,7 +38,7 @@ final class StoreCalls {
     }
 
     @FunctionalInterface
-    interface Call<T extends @Nullable Object> {
+    interface StoreCall<T extends @Nullable Object> {
         CompletableFuture<T> run();
     }
 }

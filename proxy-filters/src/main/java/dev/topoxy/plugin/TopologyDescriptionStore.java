@@ -181,7 +181,7 @@ public abstract class TopologyDescriptionStore
 
     /** Reports that the store may have lost a group's description. The next heartbeat then triggers a lookup. */
     protected final void doubt(String groupId) {
-        tracker.inDoubt(groupId);
+        tracker.invalidate(groupId);
     }
 
     /** Returns the time from a group's last heartbeat until its description is removed. */
@@ -265,19 +265,19 @@ public abstract class TopologyDescriptionStore
             Uuid topologyDescriptionId,
             StreamsGroupTopologyDescription description) {
         long now = clock.getAsLong();
-        var mine = new PendingPush(topologyDescriptionId, now);
+        var push = new PendingPush(topologyDescriptionId, now);
         PendingPush current = pendingPushes.compute(
                 groupId,
                 (group, other) -> other != null
                                 && other.id().equals(topologyDescriptionId)
                                 && now - other.startedMs() < settings.pushTimeoutMs()
                         ? other
-                        : mine);
-        if (current == mine) {
+                        : push);
+        if (current == push) {
             Status before = tracker.pushStarted(groupId, topologyDescriptionId, settings.pushTimeoutMs());
             StoreCalls.of(
                     () -> storeIfSmall(requestContext, groupId, topologyDescriptionId, description),
-                    (stored, failure) -> ended(groupId, mine, before, failure));
+                    (stored, failure) -> ended(groupId, push, before, failure));
         }
         return current.result().copy();
     }
@@ -299,7 +299,7 @@ public abstract class TopologyDescriptionStore
     private void ended(String groupId, PendingPush push, Status before, @Nullable Throwable failure) {
         boolean current = pendingPushes.remove(groupId, push);
         if (failure == null) {
-            boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.inDoubt(groupId);
+            boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.invalidate(groupId);
             if (!tracked && push.isGroupDeleted()) {
                 removeAfterDelete(groupId);
             }

@@ -132,7 +132,7 @@ final class ApplicationJson {
                 .with(
                         "newMembers",
                         deployment.newMembers().stream()
-                                .map(Deployment.Member::memberId)
+                                .map(Deployment.NewMember::memberId)
                                 .toList())
                 .with("allowed", deployment.allowed())
                 .with("described", deployment.description().isPresent())
@@ -323,7 +323,7 @@ final class ApplicationJson {
         application.membership().members().forEach(member -> members.put(member.id(), member));
         Set<String> ids = new TreeSet<>(members.keySet());
         ids.addAll(threads.keySet());
-        List<Deployment.Member> waiting =
+        List<Deployment.NewMember> waiting =
                 application.deployment().map(Deployment::newMembers).orElse(List.of());
         waiting.forEach(member -> ids.remove(member.memberId()));
         return Stream.concat(
@@ -340,7 +340,7 @@ final class ApplicationJson {
                 .sorted(Comparator.comparing(ApplicationJson::order));
     }
 
-    private static Json.Members waiting(Deployment.Member member) {
+    private static Json.Members waiting(Deployment.NewMember member) {
         return Json.object()
                 .with("member", member.memberId())
                 .with("instance", Member.instance(member.clientId()))

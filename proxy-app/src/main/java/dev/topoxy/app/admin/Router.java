@@ -108,7 +108,7 @@ final class Router {
     private WrittenResponse run(Route route, AdminRequest request, List<String> arguments) {
         HeapReservation memory = request.memory();
         if (route.access() == AccessControl.Access.DATA) {
-            memory.leavePart(METRICS_PART);
+            memory.setHeadroom(METRICS_PART);
         }
         LongConsumer bodyMemory = route.access() == AccessControl.Access.HEALTH ? bytes -> {} : memory::acquire;
         try {

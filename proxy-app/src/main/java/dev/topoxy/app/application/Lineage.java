@@ -46,7 +46,7 @@ final class Lineage implements AutoCloseable {
         this.groups = groups;
         this.metrics = metrics;
         this.applications = applications;
-        memory.leavePart(2);
+        memory.setHeadroom(2);
     }
 
     /**

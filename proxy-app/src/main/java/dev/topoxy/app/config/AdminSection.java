@@ -19,7 +19,7 @@ final class AdminSection {
     /** Shorter tokens could be guessed. */
     private static final int MIN_TOKEN_LENGTH = 16;
 
-    static final Key<Optional<HostPort>> LISTEN = Key.of(
+    static final ConfigKey<Optional<HostPort>> LISTEN = ConfigKey.of(
             "listen",
             new Single<>(
                     "host:port or none",
@@ -27,27 +27,27 @@ final class AdminSection {
             "127.0.0.1:9190",
             "Address for health checks, metrics, the API and the web page. `none` disables them. The environment "
                     + "variable `" + LISTEN_VARIABLE + "` changes the default.");
-    private static final Key<String> TOKEN = Key.optional(
+    private static final ConfigKey<String> TOKEN = ConfigKey.optional(
             "token",
             Types.TOKEN,
             "none",
             "Bearer token that requests must contain, with at least " + MIN_TOKEN_LENGTH + " characters. Best set as "
                     + "`${VARIABLE}`. Required if other machines can reach `listen`, unless `tls` requires client "
                     + "certificates.");
-    private static final Key<AdminConfig.Open> OPEN = Key.of(
+    private static final ConfigKey<AdminConfig.Open> OPEN = ConfigKey.of(
             "open",
             Types.oneOf(AdminConfig.Open.class),
             "health",
             "What is served without a token: `nothing`, `health` (`/livez`, `/readyz`, `/startupz`) or `metrics` "
                     + "(health and `/metrics`). The static files of the web page are always served.");
-    private static final Key<List<String>> ALLOWED_HOSTS = Key.optional(
+    private static final ConfigKey<List<String>> ALLOWED_HOSTS = ConfigKey.optional(
             "allowed.hosts",
             Types.HOST_NAMES,
             "`localhost` and the host of `listen`",
             "Host names that requests without a token may use, in addition to IP addresses. This protects against"
                     + " web sites that access the server through a visitor's browser (DNS rebinding). Not needed with"
                     + " `tls`.");
-    private static final Key<Boolean> INSECURE = Key.of(
+    private static final ConfigKey<Boolean> INSECURE = ConfigKey.of(
             "insecure",
             Types.BOOLEAN,
             "false",

@@ -31,7 +31,7 @@ final class ClusterSection {
 
     private static final int MAX_PORT = 65535;
 
-    static final Key<String> NAME = Key.of(
+    static final ConfigKey<String> NAME = ConfigKey.of(
             "name",
             Types.matching(
                     "a name",
@@ -39,21 +39,21 @@ final class ClusterSection {
                     "is not a name: write up to 100 letters, digits, '.', '_' or '-'"),
             "main",
             "Name of the cluster in logs, metrics and the API. Required if there are several clusters.");
-    static final Key<List<HostPort>> BOOTSTRAP_SERVERS =
-            Key.required("bootstrap.servers", Types.HOST_PORTS, "Addresses of one or more brokers of the cluster.");
-    static final Key<HostPort> LISTEN = Key.of(
+    static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS =
+            ConfigKey.required("bootstrap.servers", Types.HOST_PORTS, "Addresses of one or more brokers of the cluster.");
+    static final ConfigKey<HostPort> LISTEN = ConfigKey.of(
             "listen",
             Types.HOST_PORT,
             "127.0.0.1:19092",
             "Address that clients use as `bootstrap.servers`. The ports of the brokers are opened on the same "
                     + "host.");
-    static final Key<HostPort> ADVERTISED = Key.optional(
+    static final ConfigKey<HostPort> ADVERTISED = ConfigKey.optional(
             "advertised",
             Types.HOST_PORT,
             "as `listen`",
             "Address that clients connect to, if it differs from `listen`. Required if `listen` is a wildcard "
                     + "address. If the ports differ, the advertised ports of the brokers are shifted by the same amount.");
-    private static final Key<Integer> MAX_CONNECTIONS = Key.of(
+    private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
@@ -61,51 +61,51 @@ final class ClusterSection {
 
     private static final Single<TopologyChanges> ALLOWED_CHANGES = Types.oneOf(TopologyChanges.class);
 
-    private static final Key<TopologyChanges> CHANGES = Key.of(
+    private static final ConfigKey<TopologyChanges> CHANGES = ConfigKey.of(
             TopologyChangeSettings.CHANGES_NAME,
             ALLOWED_CHANGES,
             "reject",
             "Changed topologies that may be deployed under the same application id with `group.protocol=streams`. "
                     + "`reject`: none, as with Kafka alone. `allow-safe`: those that keep all state and skip no records. "
                     + "`allow`: all that can run. See [deploying.md](deploying.md).");
-    private static final Key<Map<String, TopologyChanges>> CHANGES_GROUPS = Key.optional(
+    private static final ConfigKey<Map<String, TopologyChanges>> CHANGES_GROUPS = ConfigKey.optional(
             TopologyChangeSettings.CHANGES_NAME + ".groups",
             new MapOf<>(ALLOWED_CHANGES.description(), ALLOWED_CHANGES),
             "empty",
             "Values of `topology.changes` for some applications, such as `{\"test-*\": allow, payments: reject}`. `*` stands "
                     + "for any text. If several patterns match, the most specific one applies.");
-    private static final Key<Duration> CHANGES_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> CHANGES_TIMEOUT = ConfigKey.of(
             TopologyChangeSettings.TIMEOUT_NAME,
             Types.millis(1, Integer.MAX_VALUE),
             String.valueOf(TopologyChangeSettings.DEFAULT_TIMEOUT.toMillis()),
             "Time that new instances with a changed topology wait for the last old instance to stop. After that, they are "
                     + "rejected.");
-    private static final Key<ProxyProtocolPolicy.Mode> PROXY_PROTOCOL = Key.of(
+    private static final ConfigKey<ProxyProtocolPolicy.Mode> PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol",
             Types.oneOf(ProxyProtocolPolicy.Mode.class),
             "off",
             "Whether load balancers in front of the proxy send a PROXY protocol header (version 1 or 2) with the "
                     + "client's address: `off`, `allowed` or `required`.");
-    private static final Key<List<ProxyProtocolPolicy.Subnet>> PROXY_PROTOCOL_TRUSTED = Key.optional(
+    private static final ConfigKey<List<ProxyProtocolPolicy.Subnet>> PROXY_PROTOCOL_TRUSTED = ConfigKey.optional(
             "proxy.protocol.trusted",
             new ListOf<>(new Single<>("subnets like 10.0.0.0/8", ProxyProtocolPolicy.Subnet::parse)),
             "all addresses",
             "Addresses of the load balancers whose PROXY headers are accepted. Other peers are treated as "
                     + "clients.");
 
-    static final Key<NodePorts> PORTS = Key.optional(
+    static final ConfigKey<NodePorts> PORTS = ConfigKey.optional(
             "ports",
             new BrokerPortsType(),
             "the " + NodePorts.Automatic.COUNT + " ports after `listen`",
             "Ports under which clients reach the brokers: a range, or a map of node ids to ports such as `{1: "
                     + "19093, 5: 19094}`. In a range, the first port belongs to node `node.id.first`. By default, the port "
                     + "is chosen by the node id modulo " + NodePorts.Automatic.COUNT + ".");
-    private static final Key<Integer> FIRST_NODE_ID = Key.of(
+    private static final ConfigKey<Integer> FIRST_NODE_ID = ConfigKey.of(
             "node.id.first",
             Types.integer("a node id", 0, Integer.MAX_VALUE),
             "0",
             "Node id of the first port in the range `ports`.");
-    private static final Key<NodeNames> HOSTS = Key.optional(
+    private static final ConfigKey<NodeNames> HOSTS = ConfigKey.optional(
             "hosts",
             new Single<>("a host name with $(nodeId)", NodeNames::of),
             "none",
@@ -235,7 +235,7 @@ final class ClusterSection {
     }
 
     private static void checkAdvertisedName(SectionReader cluster, HostPort advertised, NodeNames names) {
-        Key<HostPort> key = cluster.has(ADVERTISED) ? ADVERTISED : LISTEN;
+        ConfigKey<HostPort> key = cluster.has(ADVERTISED) ? ADVERTISED : LISTEN;
         if (NetUtil.createByteArrayFromIpAddressString(advertised.host()) != null) {
             cluster.error(
                     key,

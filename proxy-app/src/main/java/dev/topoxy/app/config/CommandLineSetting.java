@@ -35,7 +35,7 @@ public enum CommandLineSetting {
         return help;
     }
 
-    Key<?> key() {
+    ConfigKey<?> key() {
         return switch (this) {
             case BOOTSTRAP_SERVERS -> ClusterSection.BOOTSTRAP_SERVERS;
             case LISTEN -> ClusterSection.LISTEN;

@@ -70,7 +70,7 @@ public final class ConfigReference {
                         .collect(Collectors.joining());
     }
 
-    private static String row(Key<?> key) {
+    private static String row(ConfigKey<?> key) {
         String aliases = key.aliases().stream()
                 .map(alias -> " Also accepted as `" + alias + "`.")
                 .collect(Collectors.joining());

@@ -13,98 +13,98 @@ import java.util.Optional;
 /** The settings at the top level of the file, and those for limits and TCP. */
 final class ProxySection {
 
-    private static final Key<Integer> MAX_REQUEST_BYTES = Key.of(
+    private static final ConfigKey<Integer> MAX_REQUEST_BYTES = ConfigKey.of(
             "socket.request.max.bytes",
             Types.integer("a size in bytes", 1024, Integer.MAX_VALUE),
             "104857600",
             "Largest request that a client may send, in bytes. A larger request closes the connection.");
-    private static final Key<Duration> CONNECT_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> CONNECT_TIMEOUT = ConfigKey.of(
             "connect.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             "10000",
             "Time limit for resolving the name of a broker, and for connecting to one of its addresses.");
-    private static final Key<Duration> HANDSHAKE_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> HANDSHAKE_TIMEOUT = ConfigKey.of(
             "handshake.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             "10000",
             "Time limit for each of these steps: a client's PROXY header and TLS handshake, a client's first "
                     + "complete request, and a broker's TLS handshake and login.");
-    private static final Key<Integer> EVENT_LOOP_THREADS = Key.of(
+    private static final ConfigKey<Integer> EVENT_LOOP_THREADS = ConfigKey.of(
             "event.loop.threads",
             Types.integer("a number of threads", 0, 1024),
             "0",
             "Number of threads that relay data. `0` means one per processor.");
 
-    private static final Key<Duration> SHUTDOWN_DELAY = Key.of(
+    private static final ConfigKey<Duration> SHUTDOWN_DELAY = ConfigKey.of(
             "shutdown.delay.ms",
             Types.millis(0, Types.HOUR_MS),
             "0",
             "Time between SIGTERM and the start of the shutdown. During this time the proxy reports that it is "
                     + "not ready, but still accepts connections. In Kubernetes, set 10000 so that endpoints are updated "
                     + "first.");
-    private static final Key<Duration> SHUTDOWN_DEADLINE = Key.of(
+    private static final ConfigKey<Duration> SHUTDOWN_DEADLINE = ConfigKey.of(
             "shutdown.deadline.ms",
             Types.millis(0, Types.HOUR_MS),
             "20000",
             "Time that pending requests have to finish during a shutdown. Remaining connections are then closed. "
                     + "See [Stopping](operations.md#stopping).");
 
-    private static final Key<Integer> MAX_CONNECTIONS = Key.of(
+    private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
             "Maximum number of open client connections. `0` means no limit. Further connections are closed "
                     + "immediately. Each connection needs two file descriptors.");
-    private static final Key<Integer> MAX_CONNECTIONS_PER_IP = Key.of(
+    private static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = ConfigKey.of(
             "max.connections.per.ip",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
             "Maximum number of open connections per client IP address. `0` means no limit.");
-    private static final Key<Integer> MAX_IN_FLIGHT_REQUESTS = Key.of(
+    private static final ConfigKey<Integer> MAX_IN_FLIGHT_REQUESTS = ConfigKey.of(
             "max.in.flight.requests.per.connection",
             Types.integer("a number of requests", 1, 1_000_000),
             "1000",
             "Maximum number of pending requests per connection. At the limit, the proxy stops reading from the "
                     + "client until half of the responses have been sent.");
-    private static final Key<Integer> QUEUED_MAX_REQUEST_BYTES = Key.of(
+    private static final ConfigKey<Integer> QUEUED_MAX_REQUEST_BYTES = ConfigKey.of(
             "queued.max.request.bytes",
             Types.integer("a size in bytes", 1, Integer.MAX_VALUE),
             "67108864",
             "Memory for incomplete requests that the proxy has to read as a whole, shared by all connections. At "
                     + "the limit, the proxy stops reading from connections that need more, and closes those that send less "
                     + "than 16 KiB per second.");
-    private static final Key<Duration> REQUEST_STALL_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> REQUEST_STALL_TIMEOUT = ConfigKey.of(
             "request.stall.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             "30000",
             "Time that a client may pause in the middle of a request before the connection is closed. Also the time "
                     + "that either side may delay the end of a connection.");
-    private static final Key<Duration> MAX_IDLE = Key.of(
+    private static final ConfigKey<Duration> MAX_IDLE = ConfigKey.of(
             "connections.max.idle.ms",
             Types.millis(0, Integer.MAX_VALUE),
             "0",
             "Time after which an idle connection is closed. `0` leaves this to the brokers.");
 
-    private static final Key<Duration> KEEPALIVE_IDLE = Key.of(
+    private static final ConfigKey<Duration> KEEPALIVE_IDLE = ConfigKey.of(
             "keepalive.idle.ms",
             Types.millis(1000, Types.HOUR_MS),
             "60000",
             "Idle time after which the kernel sends the first keep-alive probe.");
-    private static final Key<Duration> KEEPALIVE_INTERVAL = Key.of(
+    private static final ConfigKey<Duration> KEEPALIVE_INTERVAL = ConfigKey.of(
             "keepalive.interval.ms", Types.millis(1000, Types.HOUR_MS), "10000", "Time between two keep-alive probes.");
-    private static final Key<Integer> KEEPALIVE_COUNT = Key.of(
+    private static final ConfigKey<Integer> KEEPALIVE_COUNT = ConfigKey.of(
             "keepalive.count",
             Types.integer("a number of probes", 1, 127),
             "3",
             "Number of unanswered keep-alive probes after which the connection is closed.");
-    private static final Key<Duration> BROKER_USER_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> BROKER_USER_TIMEOUT = ConfigKey.of(
             "broker.user.timeout.ms",
             Types.millis(0, Types.HOUR_MS),
             "60000",
             "Time that data sent to a broker may remain unacknowledged before the connection is closed "
                     + "(`TCP_USER_TIMEOUT`). `0` means the kernel's default of about 15 minutes. On Linux this value "
                     + "replaces `keepalive.count` for broker connections.");
-    private static final Key<Duration> CLIENT_USER_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> CLIENT_USER_TIMEOUT = ConfigKey.of(
             "client.user.timeout.ms",
             Types.millis(0, Types.HOUR_MS),
             "0",

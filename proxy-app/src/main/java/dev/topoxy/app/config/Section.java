@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param keys the settings in this section
  * @param sections the sections in this section
  */
-record Section(String path, String help, List<Key<?>> keys, List<Section> sections) {
+record Section(String path, String help, List<ConfigKey<?>> keys, List<Section> sections) {
 
     /** Returns this section and all sections below it, in the order of the reference. */
     Stream<Section> all() {
@@ -26,7 +26,7 @@ record Section(String path, String help, List<Key<?>> keys, List<Section> sectio
     /** Returns all names that this section accepts. Aliases come last. */
     List<String> names() {
         return Stream.of(
-                        keys.stream().map(Key::name),
+                        keys.stream().map(ConfigKey::name),
                         sections.stream().map(this::nameOf),
                         keys.stream().flatMap(key -> key.aliases().stream()))
                 .flatMap(names -> names)

@@ -44,7 +44,7 @@ final class SectionReader {
                 error(entry.key(), name, Suggestion.forKey(name, section));
             }
         });
-        for (Key<?> key : section.keys()) {
+        for (ConfigKey<?> key : section.keys()) {
             if (key.required() && !has(key)) {
                 error(key.name() + " is missing: write " + key.type().description());
             }
@@ -61,12 +61,12 @@ final class SectionReader {
         return new SectionReader(ProxySection.SECTION, "", root, new Context(home, checksFiles, errors));
     }
 
-    boolean has(Key<?> key) {
+    boolean has(ConfigKey<?> key) {
         return key.names().stream().anyMatch(entries::containsKey);
     }
 
     /** Returns the value, or empty if it is missing or invalid. */
-    <T> Optional<T> get(Key<T> key) {
+    <T> Optional<T> get(ConfigKey<T> key) {
         Optional<T> value = Optional.empty();
         for (String name : key.names()) {
             Optional<ConfigNode> node = node(name);
@@ -84,13 +84,13 @@ final class SectionReader {
     }
 
     /** Returns the value, or its default if it is missing or invalid. */
-    <T> T getOrDefault(Key<T> key) {
+    <T> T getOrDefault(ConfigKey<T> key) {
         return get(key).or(() -> parse(key, "default", key.defaultValue().orElseThrow()))
                 .orElseThrow();
     }
 
     /** Returns the value of a text that is not in the section. Returns empty and reports an error if it is invalid. */
-    <T> Optional<T> parse(Key<T> key, String source, String text) {
+    <T> Optional<T> parse(ConfigKey<T> key, String source, String text) {
         return key.type().read(new ConfigNode.Scalar(Origin.of(source), text), path(key.name()), context.errors);
     }
 
@@ -125,18 +125,18 @@ final class SectionReader {
     }
 
     /** Returns the path of an existing file that a setting names. Reports an error if it cannot be read. */
-    Optional<Path> file(Key<Path> key) {
+    Optional<Path> file(ConfigKey<Path> key) {
         return get(key).flatMap(file -> readable(key, file));
     }
 
     /** Returns the paths of existing files that a setting names. Reports an error for each that cannot be read. */
-    List<Path> files(Key<List<Path>> key) {
+    List<Path> files(ConfigKey<List<Path>> key) {
         return get(key).orElse(List.of()).stream()
                 .flatMap(file -> readable(key, file).stream())
                 .toList();
     }
 
-    private Optional<Path> readable(Key<?> key, Path relative) {
+    private Optional<Path> readable(ConfigKey<?> key, Path relative) {
         Path file = resolve(relative);
         if (Files.isReadable(file) && !Files.isDirectory(file)) {
             return Optional.of(file);
@@ -146,7 +146,7 @@ final class SectionReader {
     }
 
     /** Returns a password, which is either written as text or in a file. */
-    Optional<Secret> secret(Key<String> text, Key<Path> file) {
+    Optional<Secret> secret(ConfigKey<String> text, ConfigKey<Path> file) {
         if (has(text) && has(file)) {
             error(file, "cannot be combined with " + text.name() + ": remove one of them");
         }
@@ -170,7 +170,7 @@ final class SectionReader {
     }
 
     /** Runs a check, if files are checked. Reports an error and returns false if it fails. */
-    boolean check(Key<?> key, FileCheck check) {
+    boolean check(ConfigKey<?> key, FileCheck check) {
         if (checksFiles()) {
             try {
                 check.run();
@@ -183,7 +183,7 @@ final class SectionReader {
     }
 
     /** Reports an error at the value of a setting, or at the section if the value is missing. */
-    void error(Key<?> key, String message) {
+    void error(ConfigKey<?> key, String message) {
         error(origin(key), key.name(), message);
     }
 
@@ -202,7 +202,7 @@ final class SectionReader {
     }
 
     /** Reports a warning at the value of a setting, or at the section if the value is missing. */
-    void warn(Key<?> key, String message) {
+    void warn(ConfigKey<?> key, String message) {
         context.errors.warn(origin(key), path(key.name()), message);
     }
 
@@ -212,7 +212,7 @@ final class SectionReader {
     }
 
     /** Returns the position of the value of a setting, or of the section if the value is missing. */
-    Origin origin(Key<?> key) {
+    Origin origin(ConfigKey<?> key) {
         return key.names().stream()
                 .flatMap(name -> node(name).stream())
                 .findFirst()

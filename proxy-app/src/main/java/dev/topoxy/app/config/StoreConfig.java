@@ -20,7 +20,7 @@ final class StoreConfig {
      */
     private static final int MAX_TYPOS = 2;
 
-    private static final Key<Map<String, String>> PLUGIN_CONFIG = TopologySection.PLUGIN_CONFIG;
+    private static final ConfigKey<Map<String, String>> PLUGIN_CONFIG = TopologySection.PLUGIN_CONFIG;
 
     private final SectionReader topology;
     private final String store;
@@ -78,9 +78,9 @@ final class StoreConfig {
         if (!valid) {
             return;
         }
-        Optional<String> contradiction = keys.contradiction(config);
-        contradiction.ifPresent(problem -> topology.error(PLUGIN_CONFIG, problem));
-        if (contradiction.isEmpty() && topology.checksFiles()) {
+        Optional<String> findConflict = keys.findConflict(config);
+        findConflict.ifPresent(problem -> topology.error(PLUGIN_CONFIG, problem));
+        if (findConflict.isEmpty() && topology.checksFiles()) {
             keys.unusable(config).forEach((key, problem) -> {
                 Origin origin = Optional.ofNullable(entries.get(key))
                         .map(entry -> entry.value().origin())
@@ -94,8 +94,8 @@ final class StoreConfig {
         if (!keys.isKnown(key)) {
             List<String> names = keys.similarKeys(key);
             Optional<String> suggestion =
-                    keys.isPassedOn(key) ? Suggestion.closest(key, names, MAX_TYPOS) : Suggestion.closest(key, names);
-            if (suggestion.isPresent() || !keys.isPassedOn(key)) {
+                    keys.isClientKey(key) ? Suggestion.closest(key, names, MAX_TYPOS) : Suggestion.closest(key, names);
+            if (suggestion.isPresent() || !keys.isClientKey(key)) {
                 topology.error(
                         entry.key(),
                         path(key),

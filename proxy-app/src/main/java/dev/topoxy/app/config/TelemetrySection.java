@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 /** The settings for client metrics. */
 final class TelemetrySection {
 
-    private static final Key<Boolean> ENABLED = Key.of(
+    private static final ConfigKey<Boolean> ENABLED = ConfigKey.of(
             "enabled", Types.BOOLEAN, "true", "Whether Topoxy requests metrics from clients if the brokers do not.");
-    private static final Key<Duration> INTERVAL = Key.of(
+    private static final ConfigKey<Duration> INTERVAL = ConfigKey.of(
             "interval.ms",
             Types.millis(1000, Types.HOUR_MS),
             String.valueOf(TelemetrySettings.DEFAULT_INTERVAL.toMillis()),
             "Time between two reports of a client.");
-    private static final Key<List<String>> METRICS = Key.optional(
+    private static final ConfigKey<List<String>> METRICS = ConfigKey.optional(
             "metrics",
             new ListOf<>(Types.matching(
                     "a prefix of metric names",
@@ -29,16 +29,16 @@ final class TelemetrySection {
             "Additional metrics that clients send, as prefixes of their names such as "
                     + "`org.apache.kafka.consumer.coordinator.`. `*` requests all metrics.");
 
-    private static final Key<URI> OTLP_URL = Key.required(
+    private static final ConfigKey<URI> OTLP_URL = ConfigKey.required(
             "url",
             Types.HTTP_URL,
             "URL that receives the metrics by POST, such as `http://collector:4318/v1/metrics`.");
-    private static final Key<String> OTLP_TOKEN = Key.optional(
+    private static final ConfigKey<String> OTLP_TOKEN = ConfigKey.optional(
             "token",
             Types.TOKEN,
             "none",
             "Bearer token for the collector. Best set as `${VARIABLE}`. Use it with https only.");
-    private static final Key<Duration> OTLP_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> OTLP_TIMEOUT = ConfigKey.of(
             "timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             String.valueOf(OtlpSettings.DEFAULT_TIMEOUT.toMillis()),

@@ -31,66 +31,66 @@ final class TlsSection {
         NONE
     }
 
-    private static final Key<Path> KEYSTORE = Key.optional(
+    private static final ConfigKey<Path> KEYSTORE = ConfigKey.optional(
             "ssl.keystore.location",
             Types.FILE,
             "none",
             "Keystore with the private key and its certificates, in PKCS12, JKS or PEM format. The format is "
                     + "detected. If it has several keys, the one that matches the requested host name is used.");
-    private static final Key<String> KEYSTORE_PASSWORD = Key.optional(
+    private static final ConfigKey<String> KEYSTORE_PASSWORD = ConfigKey.optional(
             "ssl.keystore.password", Types.SECRET, "none", "Password of the keystore. Best set as `${VARIABLE}`.");
-    private static final Key<Path> KEYSTORE_PASSWORD_FILE = Key.optional(
+    private static final ConfigKey<Path> KEYSTORE_PASSWORD_FILE = ConfigKey.optional(
             "ssl.keystore.password.file", Types.FILE, "none", "File that contains the password of the keystore.");
-    private static final Key<List<Path>> CERTIFICATES = Key.optional(
+    private static final ConfigKey<List<Path>> CERTIFICATES = ConfigKey.optional(
             "ssl.certificate.location",
             new ListOf<>(Types.FILE),
             "none",
             "PEM file with the certificate chain, such as `tls.crt`. Use it with `ssl.key.location` instead of a "
                     + "keystore. Several files serve several host names.");
-    private static final Key<List<Path>> KEYS = Key.optional(
+    private static final ConfigKey<List<Path>> KEYS = ConfigKey.optional(
             "ssl.key.location",
             new ListOf<>(Types.FILE),
             "none",
             "PEM file with the private key for `ssl.certificate.location`, such as `tls.key` (PKCS8, encrypted or"
                     + " not).");
-    private static final Key<String> KEY_PASSWORD = Key.optional(
+    private static final ConfigKey<String> KEY_PASSWORD = ConfigKey.optional(
             "ssl.key.password",
             Types.SECRET,
             "as `ssl.keystore.password`",
             "Password of an encrypted private key. Best set as `${VARIABLE}`.");
-    private static final Key<Path> KEY_PASSWORD_FILE = Key.optional(
+    private static final ConfigKey<Path> KEY_PASSWORD_FILE = ConfigKey.optional(
             "ssl.key.password.file", Types.FILE, "none", "File that contains the password of the private key.");
-    private static final Key<Path> TRUSTSTORE = Key.optional(
+    private static final ConfigKey<Path> TRUSTSTORE = ConfigKey.optional(
             "ssl.truststore.location",
             Types.FILE,
             "the CA certificates of Java",
             "Truststore with the CA certificates that the peer's certificate is verified against, in PEM, PKCS12 "
                     + "or JKS format.");
-    private static final Key<String> TRUSTSTORE_PASSWORD = Key.optional(
+    private static final ConfigKey<String> TRUSTSTORE_PASSWORD = ConfigKey.optional(
             "ssl.truststore.password", Types.SECRET, "none", "Password of the truststore. Best set as `${VARIABLE}`.");
-    private static final Key<Path> TRUSTSTORE_PASSWORD_FILE = Key.optional(
+    private static final ConfigKey<Path> TRUSTSTORE_PASSWORD_FILE = ConfigKey.optional(
             "ssl.truststore.password.file", Types.FILE, "none", "File that contains the password of the truststore.");
-    private static final Key<List<String>> PROTOCOLS = Key.of(
+    private static final ConfigKey<List<String>> PROTOCOLS = ConfigKey.of(
             "ssl.enabled.protocols",
             new ListOf<>(new Single<>("of TLSv1.2, TLSv1.3", TlsSection::protocol)),
             String.join(",", TlsSettings.DEFAULT_PROTOCOLS),
             "Enabled TLS versions.");
-    private static final Key<List<String>> CIPHER_SUITES = Key.optional(
+    private static final ConfigKey<List<String>> CIPHER_SUITES = ConfigKey.optional(
             "ssl.cipher.suites",
             new ListOf<>(new Single<>("names like TLS_AES_256_GCM_SHA384", text -> text)),
             "secure defaults",
             "Enabled cipher suites, in order of preference.");
-    private static final Key<ClientAuthentication> CLIENT_AUTH = Key.of(
+    private static final ConfigKey<ClientAuthentication> CLIENT_AUTH = ConfigKey.of(
             "ssl.client.auth",
             Types.oneOf(ClientAuthentication.class),
             "none",
             "Whether clients must present a certificate: `none`, `requested` or `required`.");
-    private static final Key<String> PRINCIPAL_MAPPING_RULES = Key.of(
+    private static final ConfigKey<String> PRINCIPAL_MAPPING_RULES = ConfigKey.of(
             "ssl.principal.mapping.rules",
             new Single<>("rules", TlsSection::mappingRules),
             ServerTlsSettings.DEFAULT_PRINCIPAL_MAPPING_RULES,
             "Rules that map the name in a client certificate to a user name, in Kafka's syntax.");
-    private static final Key<HostnameCheck> HOSTNAME_CHECK = Key.of(
+    private static final ConfigKey<HostnameCheck> HOSTNAME_CHECK = ConfigKey.of(
             "ssl.endpoint.identification.algorithm",
             Types.oneOf(HostnameCheck.class),
             "https",
@@ -115,8 +115,8 @@ final class TlsSection {
 
     private TlsSection() {}
 
-    private static Section section(String path, String help, Key<?>... more) {
-        List<Key<?>> keys = new ArrayList<>(List.of(
+    private static Section section(String path, String help, ConfigKey<?>... more) {
+        List<ConfigKey<?>> keys = new ArrayList<>(List.of(
                 KEYSTORE,
                 KEYSTORE_PASSWORD,
                 KEYSTORE_PASSWORD_FILE,
@@ -224,7 +224,7 @@ final class TlsSection {
         return pairs;
     }
 
-    private static int count(SectionReader tls, Key<List<Path>> key) {
+    private static int count(SectionReader tls, ConfigKey<List<Path>> key) {
         return tls.get(key).map(List::size).orElse(0);
     }
 

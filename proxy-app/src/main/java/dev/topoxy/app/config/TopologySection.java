@@ -29,60 +29,60 @@ final class TopologySection {
     private static final Pattern CLASS_NAME =
             Pattern.compile("[\\p{L}_$][\\p{L}\\p{N}_$]*(\\.[\\p{L}_$][\\p{L}\\p{N}_$]*)*");
 
-    static final Key<String> PLUGIN = Key.of(
+    static final ConfigKey<String> PLUGIN = ConfigKey.of(
                     "group.streams.topology.description.class",
                     new Single<>(PLUGINS, TopologySection::plugin),
                     BuiltInStores.MEMORY,
                     "Store for topology descriptions: `memory` (lost on restart), `file` (a directory), `kafka` (a topic "
                             + "of the cluster), or the class name of a plugin for Topoxy or Kafka 4.4. `none` disables topology "
                             + "descriptions. See [stores.md](stores.md).")
-            .alsoNamed("group.streams.topology.description.plugin.class");
-    static final Key<Integer> MAX_BYTES = Key.of(
+            .withAlias("group.streams.topology.description.plugin.class");
+    static final ConfigKey<Integer> MAX_BYTES = ConfigKey.of(
             "group.streams.topology.description.max.bytes",
             Types.integer("a size in bytes", 0, Integer.MAX_VALUE),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_MAX_BYTES),
             "Largest topology description that is accepted, in bytes. `0` means no limit.");
-    private static final Key<NativeMode> NATIVE = Key.of(
+    private static final ConfigKey<NativeMode> NATIVE = ConfigKey.of(
             "native",
             Types.oneOf(NativeMode.class),
             "auto",
             "Behavior in front of brokers that support topology descriptions (4.4 and newer). `auto` serves them "
                     + "if the broker has no plugin, `always-proxy` always serves them, and `never` leaves them to the "
                     + "broker.");
-    private static final Key<DescribeTopics> DESCRIBE_TOPICS = Key.of(
+    private static final ConfigKey<DescribeTopics> DESCRIBE_TOPICS = ConfigKey.of(
             "describe.topics",
             Types.oneOf(DescribeTopics.class),
             "group",
             "Who can read a topology description. `group`: clients that may describe the group, as in Kafka 4.4. "
                     + "`authorized`: only clients that may also describe every topic in it.");
-    private static final Key<RefreshMode> REFRESH = Key.of(
+    private static final ConfigKey<RefreshMode> REFRESH = ConfigKey.of(
             "refresh",
             Types.oneOf(RefreshMode.class),
             "on-restart",
             "When an application is asked again for a description that was stored or rejected. `on-restart`: when it "
                     + "starts after its group was empty. See [stores.md](stores.md).");
-    private static final Key<Path> PLUGINS_DIRECTORY = Key.of(
+    private static final ConfigKey<Path> PLUGINS_DIRECTORY = ConfigKey.of(
             "plugins.directory",
             new Single<>("a directory", Path::of),
             "plugins",
             "Directory with plugins. Each JAR file, and each subdirectory of JAR files, has a separate class "
                     + "loader. A relative path is resolved against the installation directory.");
-    private static final Key<Duration> PLUGIN_TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> PLUGIN_TIMEOUT = ConfigKey.of(
             "plugin.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_TIMEOUT.toMillis()),
             "Time limit for a call of the plugin. The client then gets a response without it.");
-    private static final Key<Integer> PLUGIN_THREADS = Key.of(
+    private static final ConfigKey<Integer> PLUGIN_THREADS = ConfigKey.of(
             "plugin.threads",
             Types.integer("a number of threads", 1, 1024),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_THREADS),
             "Number of threads that call the plugin.");
-    private static final Key<Integer> PLUGIN_QUEUE = Key.of(
+    private static final ConfigKey<Integer> PLUGIN_QUEUE = ConfigKey.of(
             "plugin.queue",
             Types.integer("a number of calls", 1, 1_000_000),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_QUEUE),
             "Maximum number of plugin calls that wait for a thread. Further calls are rejected.");
-    static final Key<Map<String, String>> PLUGIN_CONFIG = Key.optional(
+    static final ConfigKey<Map<String, String>> PLUGIN_CONFIG = ConfigKey.optional(
             "plugin.config",
             new MapOf<>("values", Types.TEXT),
             "empty",
@@ -96,32 +96,32 @@ final class TopologySection {
         return text;
     });
 
-    private static final Key<URI> URL = Key.required(
+    private static final ConfigKey<URI> URL = ConfigKey.required(
             "url",
             Types.HTTP_URL,
             "URL that receives the events by POST, such as `https://catalog.example:5000/api/v1/lineage`.");
-    private static final Key<String> TOKEN = Key.optional(
+    private static final ConfigKey<String> TOKEN = ConfigKey.optional(
             "token",
             Types.TOKEN,
             "none",
             "Bearer token for the receiver. Best set as `${VARIABLE}`. Use it with https only.");
-    private static final Key<String> NAMESPACE = Key.optional(
+    private static final ConfigKey<String> NAMESPACE = ConfigKey.optional(
             "namespace",
             NAMESPACE_TYPE,
             "`kafka://` and the first of `bootstrap.servers`",
             "Namespace of the jobs. Each Streams group is a job.");
-    private static final Key<String> DATASET_NAMESPACE = Key.optional(
+    private static final ConfigKey<String> DATASET_NAMESPACE = ConfigKey.optional(
             "dataset.namespace",
             NAMESPACE_TYPE,
             "`kafka://` and the first of `bootstrap.servers`",
             "Namespace of the datasets. Each topic is a dataset. Use the same namespace as your other lineage "
                     + "producers.");
-    private static final Key<Duration> TIMEOUT = Key.of(
+    private static final ConfigKey<Duration> TIMEOUT = ConfigKey.of(
             "timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             String.valueOf(OpenLineageSettings.DEFAULT_TIMEOUT.toMillis()),
             "Time limit for sending one event.");
-    private static final Key<Integer> QUEUE = Key.of(
+    private static final ConfigKey<Integer> QUEUE = ConfigKey.of(
             "queue",
             Types.integer("a number of groups", 1, 1_000_000),
             String.valueOf(OpenLineageSettings.DEFAULT_QUEUE),

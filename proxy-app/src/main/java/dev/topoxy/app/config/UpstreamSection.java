@@ -31,56 +31,56 @@ final class UpstreamSection {
         }
     }
 
-    private static final Key<Boolean> SEND_PROXY_PROTOCOL = Key.of(
+    private static final ConfigKey<Boolean> SEND_PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol.send",
             Types.BOOLEAN,
             "false",
             "Whether to send a PROXY protocol header (version 2) with the client's address at the start of each "
                     + "broker connection. Kafka brokers do not support it, but a load balancer in front of them may.");
 
-    private static final Key<Mechanism> MECHANISM = Key.required(
+    private static final ConfigKey<Mechanism> MECHANISM = ConfigKey.required(
             "sasl.mechanism",
             Types.oneOf(Mechanism.class, mechanism -> mechanism.saslName),
             "SASL mechanism of the proxy's login.");
-    private static final Key<String> USERNAME =
-            Key.optional("sasl.username", Types.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
-    private static final Key<String> PASSWORD = Key.optional(
+    private static final ConfigKey<String> USERNAME =
+            ConfigKey.optional("sasl.username", Types.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
+    private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
             "sasl.password", Types.SECRET, "none", "Password for PLAIN and SCRAM. Best set as `${VARIABLE}`.");
-    private static final Key<Path> PASSWORD_FILE = Key.optional(
+    private static final ConfigKey<Path> PASSWORD_FILE = ConfigKey.optional(
             "sasl.password.file", Types.FILE, "none", "File that contains the password. It is read at each login.");
-    private static final Key<URI> TOKEN_ENDPOINT = Key.optional(
+    private static final ConfigKey<URI> TOKEN_ENDPOINT = ConfigKey.optional(
             "sasl.oauthbearer.token.endpoint.url",
             Types.HTTP_URL,
             "none",
             "Token endpoint of the identity provider, for OAUTHBEARER.");
-    private static final Key<String> CLIENT_ID = Key.optional(
+    private static final ConfigKey<String> CLIENT_ID = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.id",
             Types.NON_EMPTY_TEXT,
             "none",
             "Client id for OAUTHBEARER.");
-    private static final Key<String> CLIENT_SECRET = Key.optional(
+    private static final ConfigKey<String> CLIENT_SECRET = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.secret",
             Types.SECRET,
             "none",
             "Client secret for OAUTHBEARER. Best set as `${VARIABLE}`.");
-    private static final Key<Path> CLIENT_SECRET_FILE = Key.optional(
+    private static final ConfigKey<Path> CLIENT_SECRET_FILE = ConfigKey.optional(
             "sasl.oauthbearer.client.credentials.client.secret.file",
             Types.FILE,
             "none",
             "File that contains the client secret. A change requires a restart.");
-    private static final Key<String> SCOPE = Key.optional(
+    private static final ConfigKey<String> SCOPE = ConfigKey.optional(
             "sasl.oauthbearer.scope",
             Types.TEXT,
             "none",
             "Scope to request for OAUTHBEARER, if the identity provider requires one.");
-    private static final Key<String> CALLBACK_HANDLER = Key.optional(
+    private static final ConfigKey<String> CALLBACK_HANDLER = ConfigKey.optional(
             "sasl.login.callback.handler.class",
             Types.NON_EMPTY_TEXT,
             "none",
             "Class that provides the tokens for OAUTHBEARER, instead of a token endpoint. It implements Kafka's "
                     + "`AuthenticateCallbackHandler` and is loaded from `plugins.directory`. See "
                     + "[managed clusters](managed.md#amazon-msk-with-iam).");
-    private static final Key<String> JAAS_CONFIG = Key.optional(
+    private static final ConfigKey<String> JAAS_CONFIG = ConfigKey.optional(
             "sasl.jaas.config",
             Types.SECRET,
             "none",
@@ -155,13 +155,13 @@ final class UpstreamSection {
                 .flatMap(user -> password.map(secret -> new LoginSettings.Password(mechanism.saslName, user, secret)));
     }
 
-    private static void require(SectionReader sasl, Mechanism mechanism, Key<?> key) {
+    private static void require(SectionReader sasl, Mechanism mechanism, ConfigKey<?> key) {
         if (!sasl.has(key)) {
             sasl.error(mechanism.saslName + " needs " + key.name() + ": set it");
         }
     }
 
-    private static void requireSecret(SectionReader sasl, Mechanism mechanism, Key<?> text, Key<?> file) {
+    private static void requireSecret(SectionReader sasl, Mechanism mechanism, ConfigKey<?> text, ConfigKey<?> file) {
         if (!sasl.has(text) && !sasl.has(file)) {
             sasl.error(mechanism.saslName + " needs " + text.name() + ": set it, or " + file.name());
         }

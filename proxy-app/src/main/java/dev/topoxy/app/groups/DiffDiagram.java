@@ -125,7 +125,7 @@ public final class DiffDiagram {
 
         Map<String, Node> merged = new LinkedHashMap<>();
         now.nodes().forEach(node -> merged.putIfAbsent(node.name(), node));
-        Map<String, String> newNames = namesNow(changes);
+        Map<String, String> newNames = newNames(changes);
         Map<String, Node> earlier = new HashMap<>();
         diff.before().map(before::get).ifPresent(was -> was.nodes().forEach(node -> earlier.put(node.name(), node)));
         for (NodeChange change : changes.changed()) {
@@ -176,7 +176,7 @@ public final class DiffDiagram {
         return union;
     }
 
-    private static Map<String, String> namesNow(NodeChanges changes) {
+    private static Map<String, String> newNames(NodeChanges changes) {
         Map<String, String> now = new HashMap<>();
         for (NodeMove move : changes.moved()) {
             now.put(move.before(), move.after());

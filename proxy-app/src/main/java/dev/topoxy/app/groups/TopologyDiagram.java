@@ -95,9 +95,9 @@ public final class TopologyDiagram {
             String title = "Subtopology " + subtopology.id();
             OptionalInt frame = OptionalInt.of(diagram.frame(new Frame(subtopology.id(), title, false)));
             int steps = diagram.shape(new Shape(Kind.UNKNOWN_STEPS, "unknown steps", "", frame, Mark.NONE));
-            into(diagram, steps, Kind.TOPIC, "", subtopology.sourceTopics());
-            into(diagram, steps, Kind.TOPIC, "pattern", subtopology.sourcePatterns());
-            into(diagram, steps, Kind.REPARTITION_TOPIC, REPARTITION, subtopology.repartitionSources());
+            addInputs(diagram, steps, Kind.TOPIC, "", subtopology.sourceTopics());
+            addInputs(diagram, steps, Kind.TOPIC, "pattern", subtopology.sourcePatterns());
+            addInputs(diagram, steps, Kind.REPARTITION_TOPIC, REPARTITION, subtopology.repartitionSources());
             for (String topic : subtopology.repartitionSinks()) {
                 diagram.line(steps, topic(diagram, Kind.REPARTITION_TOPIC, topic, REPARTITION), Mark.NONE);
             }
@@ -109,7 +109,7 @@ public final class TopologyDiagram {
         return diagram;
     }
 
-    private static void into(Diagram diagram, int steps, Kind kind, String note, List<String> topics) {
+    private static void addInputs(Diagram diagram, int steps, Kind kind, String note, List<String> topics) {
         topics.forEach(topic -> diagram.line(topic(diagram, kind, topic, note), steps, Mark.NONE));
     }
 
@@ -155,11 +155,11 @@ public final class TopologyDiagram {
     }
 
     private int topic(String name) {
-        boolean own = internal.contains(name);
+        boolean isInternal = internal.contains(name);
         return diagram.shape(new Shape(
-                own ? Kind.REPARTITION_TOPIC : Kind.TOPIC,
+                isInternal ? Kind.REPARTITION_TOPIC : Kind.TOPIC,
                 name,
-                own ? REPARTITION : "",
+                isInternal ? REPARTITION : "",
                 OptionalInt.empty(),
                 marks.topic(name)));
     }

@@ -77,7 +77,7 @@ class ChartSchemaReferenceTest {
         ObjectNode schema = MAPPER.createObjectNode();
         schema.put("type", "object").put("additionalProperties", false);
         ObjectNode properties = schema.putObject("properties");
-        for (Key<?> key : section.keys()) {
+        for (ConfigKey<?> key : section.keys()) {
             put(properties, path, key.name(), value(key.type().description()));
             key.aliases()
                     .forEach(alias ->

@@ -26,7 +26,7 @@ class ConfigReferenceTest {
     @Test
     void every_default_is_a_valid_value() {
         for (Section section : ProxySection.SECTION.all().toList()) {
-            for (Key<?> key : section.keys()) {
+            for (ConfigKey<?> key : section.keys()) {
                 key.defaultValue().ifPresent(written -> {
                     ConfigNode node = new ConfigNode.Scalar(Origin.of("default"), written);
                     assertThat(key.type().read(node, key.name(), new ConfigErrors()))

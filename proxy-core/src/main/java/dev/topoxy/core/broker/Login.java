@@ -69,7 +69,7 @@ public final class Login implements AutoCloseable {
      */
     CompletableFuture<Void> authenticate(BrokerConnection broker, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var unused = new Exchange(broker)
+        var unused = new SaslExchange(broker)
                 .run()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenCompleteAsync(
@@ -106,11 +106,11 @@ public final class Login implements AutoCloseable {
     }
 
     /** A login on one connection: a handshake, and an exchange of tokens that ends when both sides are satisfied. */
-    private final class Exchange {
+    private final class SaslExchange {
 
         private final BrokerConnection broker;
 
-        Exchange(BrokerConnection broker) {
+        SaslExchange(BrokerConnection broker) {
             this.broker = broker;
         }
 
@@ -177,7 +177,7 @@ public final class Login implements AutoCloseable {
             return CompletableFuture.failedFuture(new UpstreamException(message, null));
         }
 
-        private interface Work<T> {
+        private interface BlockingTask<T> {
             T run() throws IOException;
         }
 
@@ -186,7 +186,7 @@ public final class Login implements AutoCloseable {
          * from a file may take longer. The future completes on the event loop, because the next request is sent from
          * there.
          */
-        private <T> CompletableFuture<T> onBlocking(Work<T> work) {
+        private <T> CompletableFuture<T> onBlocking(BlockingTask<T> work) {
             return CompletableFuture.supplyAsync(
                             () -> {
                                 try {

@@ -40,7 +40,7 @@ public final class EvictingMap<K, V> {
 
     /** The non-empty maps of one share, and a counter of their uses. Its lock guards all maps of the share. */
     static final class EvictionGroup {
-        private final Set<Member> members = new LinkedHashSet<>();
+        private final Set<MapReference> members = new LinkedHashSet<>();
         private final ReferenceQueue<EvictingMap<?, ?>> collected = new ReferenceQueue<>();
         private long uses;
     }
@@ -49,17 +49,17 @@ public final class EvictingMap<K, V> {
      * A map and the memory of its entries. The reference is weak, because a cluster can be removed while the proxy
      * runs. Its maps are then garbage collected, and their memory is released.
      */
-    private static final class Member extends WeakReference<EvictingMap<?, ?>> {
+    private static final class MapReference extends WeakReference<EvictingMap<?, ?>> {
         private long bytes;
 
-        private Member(EvictingMap<?, ?> map, EvictionGroup evictionGroup) {
+        private MapReference(EvictingMap<?, ?> map, EvictionGroup evictionGroup) {
             super(map, evictionGroup.collected);
         }
     }
 
     private final HeapShare share;
     private final EvictionGroup evictionGroup;
-    private final Member member;
+    private final MapReference member;
     private final ToLongBiFunction<K, V> size;
     private final long expiryNanos;
     private final LongSupplier nanoTime;
@@ -78,7 +78,7 @@ public final class EvictingMap<K, V> {
     public EvictingMap(HeapShare share, ToLongBiFunction<K, V> size, Duration expiry, LongSupplier nanoTime) {
         this.share = share;
         this.evictionGroup = share.evictionGroup();
-        this.member = new Member(this, evictionGroup);
+        this.member = new MapReference(this, evictionGroup);
         this.size = size;
         this.expiryNanos = expiry.toNanos();
         this.nanoTime = nanoTime;
@@ -143,7 +143,7 @@ public final class EvictingMap<K, V> {
         share.reject(bytes);
         while (bytes <= share.capacity()) {
             EvictingMap<?, ?> next = this;
-            for (Member other : evictionGroup.members) {
+            for (MapReference other : evictionGroup.members) {
                 EvictingMap<?, ?> each = other.get();
                 if (each != null && (next.entries.isEmpty() || each.eldest().use < next.eldest().use)) {
                     next = each;
@@ -162,7 +162,7 @@ public final class EvictingMap<K, V> {
 
     private void releaseCollected() {
         for (Reference<?> next = evictionGroup.collected.poll(); next != null; next = evictionGroup.collected.poll()) {
-            Member gone = (Member) next;
+            MapReference gone = (MapReference) next;
             if (evictionGroup.members.remove(gone)) {
                 share.release(gone.bytes);
             }

@@ -13,7 +13,7 @@ public final class HeapReservation implements AutoCloseable {
     }
 
     /** From now on, leaves a part of the share free for other reservations. The part is given as its divisor. */
-    public void leavePart(int divisor) {
+    public void setHeadroom(int divisor) {
         rest = share.capacity() / divisor;
     }
 

@@ -36,7 +36,7 @@ public final class ClassPreloader {
 
     private static void load() {
         try {
-            nameSelectorProvider();
+            setSelectorProvider();
             transport.complete(Transport.ready());
         } catch (RuntimeException | Error e) {
             transport.completeExceptionally(e);
@@ -57,7 +57,7 @@ public final class ClassPreloader {
      * Sets the class name of Java's selector provider. Netty's epoll transport opens a Java selector when it loads. If
      * the name is not set, Java first searches every jar for a provider, which takes a twentieth of the startup time.
      */
-    private static void nameSelectorProvider() {
+    private static void setSelectorProvider() {
         try {
             String provider = Class.forName("sun.nio.ch.EPollSelectorProvider").getName();
             if (System.getProperty(SELECTOR_PROVIDER) == null) {

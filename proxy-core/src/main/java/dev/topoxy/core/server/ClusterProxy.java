@@ -146,7 +146,7 @@ final class ClusterProxy {
             client.close();
             return;
         }
-        handshaker.start(client, port, address -> admitFrom(client, address), info -> {
+        handshaker.start(client, port, address -> tryAdmit(client, address), info -> {
             handshaking.remove(client);
             open(client, info);
         });
@@ -156,7 +156,7 @@ final class ClusterProxy {
      * Applies the connection quota per address. Called before the TLS handshake. This prevents a client from using up
      * the cluster's quota with handshakes that it never completes.
      */
-    private boolean admitFrom(Channel client, InetAddress address) {
+    private boolean tryAdmit(Channel client, InetAddress address) {
         if (!admit(client, clusterQuota.tryAcquireAddress(address))) {
             return false;
         }

@@ -73,7 +73,7 @@ final class Relay {
         this.client = client;
         this.broker = broker;
         settings = session.settings();
-        requests = new RequestReader(session, client, new Router());
+        requests = new RequestReader(session, client, new RequestRouter());
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
     }
@@ -90,7 +90,7 @@ final class Relay {
     }
 
     /** Passes each request either to the broker or to the filter for its API. */
-    private final class Router implements FrameRouter {
+    private final class RequestRouter implements FrameRouter {
 
         private final UnknownNodeGuard nodeGuard = new UnknownNodeGuard(Relay.this);
 

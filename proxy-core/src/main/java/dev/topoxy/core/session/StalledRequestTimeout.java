@@ -86,7 +86,7 @@ final class StalledRequestTimeout {
             stalled.accept("the client sent nothing for " + silentMs
                     + " ms in the middle of a request (limits.request.stall.timeout.ms)");
         } else if ((readAllTheTime || flow.isPausedOnlyFor(PauseReason.OWN_SIDE_FULL))
-                && hardlyGrows()
+                && isTrickling()
                 && aggregation.isBlockingOthers()) {
             stalled.accept("the client's incomplete request hardly grew for " + checkMs
                     + " ms while other connections waited for memory (limits.queued.max.request.bytes)");
@@ -95,7 +95,7 @@ final class StalledRequestTimeout {
         }
     }
 
-    private boolean hardlyGrows() {
+    private boolean isTrickling() {
         return requests.framesStarted() == frameSeen && missingSeen - requests.missingBytes() < LEAST_BYTES;
     }
 

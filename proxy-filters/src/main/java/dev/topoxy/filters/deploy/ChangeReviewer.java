@@ -107,7 +107,7 @@ final class ChangeReviewer {
                             groupId,
                             joining,
                             running,
-                            new RequiredTopics(joining, partitions).obstacles(),
+                            new RequiredTopics(joining, partitions).blockers(),
                             LeftoverTopics.reuse(leftover.keySet(), empty)));
         });
     }

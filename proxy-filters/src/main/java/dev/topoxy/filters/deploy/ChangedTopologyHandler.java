@@ -171,7 +171,7 @@ public final class ChangedTopologyHandler {
                             .setStatus(List.of())));
         }
         member.seen(deployments.nanoTime());
-        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> waitOn(member, false));
+        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> keepWaiting(member, false));
     }
 
     private CompletableFuture<Result> joinOrAdvance(WaitingMember member, Exchange exchange) {
@@ -286,7 +286,7 @@ public final class ChangedTopologyHandler {
         }
         boolean canDescribe = exchange.call().version() >= 1;
         if (canDescribe && !version.isDescriptionOverdue(deployments.nanoTime())) {
-            return waitOn(member, version.askForDescription(deployments.nanoTime()));
+            return keepWaiting(member, version.askForDescription(deployments.nanoTime()));
         }
         return review(version, Optional.empty(), exchange.call())
                 .exceptionally(failure -> {
@@ -300,7 +300,7 @@ public final class ChangedTopologyHandler {
                 })
                 .thenCompose(done -> version.review()
                         .map(result -> tryToReplace(member, result, exchange))
-                        .orElseGet(() -> waitOn(member, false)));
+                        .orElseGet(() -> keepWaiting(member, false)));
     }
 
     private CompletableFuture<Result> tryToReplace(WaitingMember member, Review review, Exchange exchange) {
@@ -311,7 +311,7 @@ public final class ChangedTopologyHandler {
         }
         NewVersion version = member.version();
         if (!version.startAttempt(deployments.nanoTime())) {
-            return waitOn(member, false);
+            return keepWaiting(member, false);
         }
         return checkRunningVersion(version, exchange.call())
                 .thenCompose(isReplaceable -> isReplaceable
@@ -319,7 +319,7 @@ public final class ChangedTopologyHandler {
                                 .thenCompose(done -> join(member, exchange))
                         : CompletableFuture.completedFuture(Optional.<Result>empty()))
                 .thenCompose(result ->
-                        result.isPresent() ? CompletableFuture.completedFuture(result.get()) : waitOn(member, false));
+                        result.isPresent() ? CompletableFuture.completedFuture(result.get()) : keepWaiting(member, false));
     }
 
     /** Asks the broker whether the running version can be replaced. Returns false if that fails. */
@@ -354,7 +354,7 @@ public final class ChangedTopologyHandler {
     }
 
     /** Lets the member wait until its next heartbeat, or rejects it if the deadline has passed. */
-    private CompletableFuture<Result> waitOn(WaitingMember member, boolean askForDescription) {
+    private CompletableFuture<Result> keepWaiting(WaitingMember member, boolean askForDescription) {
         NewVersion version = member.version();
         if (!version.isExpired(deployments.nanoTime())) {
             return CompletableFuture.completedFuture(waiting(member, askForDescription));

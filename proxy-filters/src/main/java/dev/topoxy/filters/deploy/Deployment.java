@@ -29,7 +29,7 @@ public record Deployment(
         Instant since,
         Instant deadline,
         List<String> oldMembers,
-        List<Member> newMembers,
+        List<NewMember> newMembers,
         Optional<Boolean> allowed,
         Optional<String> reason,
         List<Consequence> consequences,
@@ -54,7 +54,7 @@ public record Deployment(
      * @param processId the id of its instance, which all stream threads of the instance share
      * @param since the time at which it joined
      */
-    public record Member(String memberId, String clientId, String processId, Instant since) {}
+    public record NewMember(String memberId, String clientId, String processId, Instant since) {}
 
     public Deployment {
         oldMembers = List.copyOf(oldMembers);

@@ -148,7 +148,7 @@ public final class RollingDeployments {
         }
         long now = nanoTime.getAsLong();
         String processId = Objects.requireNonNullElse(join.processId(), "");
-        var details = new Deployment.Member(join.memberId(), clientId, processId, clock.instant());
+        var details = new Deployment.NewMember(join.memberId(), clientId, processId, clock.instant());
         Optional<WaitingMember> member = version(join.groupId(), topology, now)
                 .flatMap(version -> version.add(details, rest, decodedBytes, now));
         changed(join.groupId());

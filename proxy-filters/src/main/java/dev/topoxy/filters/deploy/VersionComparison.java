@@ -23,7 +23,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  *
  * @param allowed the changes that are allowed in the group
  * @param joining the topology in the join requests of the new version
- * @param obstacles reasons why the new version cannot run, regardless of the running version
+ * @param blockers reasons why the new version cannot run, regardless of the running version
  * @param reuse the consequence of using topics that an earlier version has left behind
  */
 record VersionComparison(
@@ -31,7 +31,7 @@ record VersionComparison(
         String groupId,
         StreamsGroupHeartbeatRequestData.Topology joining,
         Running running,
-        List<Consequence> obstacles,
+        List<Consequence> blockers,
         Optional<Consequence> reuse) {
 
     private static final Consequence UNKNOWN_SETTINGS = new Consequence(
@@ -78,7 +78,7 @@ record VersionComparison(
 
     /** Returns a new list of the consequences that are known before the versions are compared. */
     private List<Consequence> withoutComparison() {
-        List<Consequence> consequences = new ArrayList<>(obstacles);
+        List<Consequence> consequences = new ArrayList<>(blockers);
         if (running.topology().isEmpty()) {
             consequences.add(running.authorized() ? UNINITIALIZED : UNKNOWN_SETTINGS);
         }
@@ -99,7 +99,7 @@ record VersionComparison(
         }
         consequences.addAll(TopologyDiff.between(groupId, before, after, running.settings(joining))
                 .consequences());
-        return allowed == TopologyChanges.ALLOW_SAFE && obstacles.isEmpty() && hasRun && isContained(after, before)
+        return allowed == TopologyChanges.ALLOW_SAFE && blockers.isEmpty() && hasRun && isContained(after, before)
                 ? new Review(running.id(), Optional.empty(), consequences)
                 : decide(consequences);
     }

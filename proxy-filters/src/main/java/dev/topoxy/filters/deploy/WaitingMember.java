@@ -24,7 +24,7 @@ final class WaitingMember {
     private static final int BYTES = 500;
 
     private final NewVersion version;
-    private final Deployment.Member details;
+    private final Deployment.NewMember details;
     private final ByteBuffer join;
     private final long decodedBytes;
     private boolean responded;
@@ -36,7 +36,7 @@ final class WaitingMember {
      *
      * @param join the join request without its topology, which all members of the version share
      */
-    WaitingMember(NewVersion version, Deployment.Member details, ByteBuffer join, long decodedBytes, long now) {
+    WaitingMember(NewVersion version, Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
         this.version = version;
         this.details = details;
         this.join = join;
@@ -67,7 +67,7 @@ final class WaitingMember {
         return version;
     }
 
-    Deployment.Member details() {
+    Deployment.NewMember details() {
         return details;
     }
 

@@ -55,29 +55,29 @@ public final class RequiredTopics {
     }
 
     /** Returns the reasons why the new version cannot run. */
-    public List<Consequence> obstacles() {
-        List<Consequence> obstacles = new ArrayList<>();
+    public List<Consequence> blockers() {
+        List<Consequence> blockers = new ArrayList<>();
         Map<String, Integer> needed = neededPartitions();
         for (Subtopology subtopology : joining.subtopologies()) {
             for (String topic : subtopology.sourceTopics()) {
                 if (partitions.getOrDefault(topic, 1) == 0) {
-                    obstacles.add(new Consequence(
+                    blockers.add(new Consequence(
                             Severity.IMPOSSIBLE,
                             name(topic) + " does not exist",
                             "The new version reads this topic. Create it before you deploy."));
                 }
             }
             for (CopartitionGroup group : subtopology.copartitionGroups()) {
-                compareJoined(subtopology, group).ifPresent(obstacles::add);
+                compareJoined(subtopology, group).ifPresent(blockers::add);
             }
             for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
-                compare(topic.name(), needed, "repartition operator").ifPresent(obstacles::add);
+                compare(topic.name(), needed, "repartition operator").ifPresent(blockers::add);
             }
             for (TopicInfo topic : subtopology.stateChangelogTopics()) {
-                compare(topic.name(), needed, "store").ifPresent(obstacles::add);
+                compare(topic.name(), needed, "store").ifPresent(blockers::add);
             }
         }
-        return obstacles;
+        return blockers;
     }
 
     /** Compares the input topics of a join. The broker adapts repartition topics to them. */

@@ -27,14 +27,14 @@ public final class AcceptedMembers {
 
     private static final int BYTES_PER_MEMBER = 144;
 
-    private final EvictingMap<Key, Member> members;
+    private final EvictingMap<Key, MemberState> members;
 
     /** Returns the map for all connections of a cluster. */
-    static EvictingMap<Key, Member> ofCluster(HeapShare share, LongSupplier nanoTime) {
+    static EvictingMap<Key, MemberState> ofCluster(HeapShare share, LongSupplier nanoTime) {
         return new EvictingMap<>(share, (key, member) -> BYTES_PER_MEMBER, EXPIRY, nanoTime);
     }
 
-    AcceptedMembers(EvictingMap<Key, Member> members) {
+    AcceptedMembers(EvictingMap<Key, MemberState> members) {
         this.members = members;
     }
 
@@ -42,10 +42,10 @@ public final class AcceptedMembers {
      * Records that the broker accepted a heartbeat and returned this status. A null status means unchanged since the
      * last heartbeat.
      */
-    public Member accepted(
+    public MemberState accepted(
             String groupId, String memberId, @Nullable List<StreamsGroupHeartbeatResponseData.Status> status) {
-        Member member = Objects.requireNonNull(
-                members.compute(key(groupId, memberId), known -> known == null ? new Member() : known));
+        MemberState member = Objects.requireNonNull(
+                members.compute(key(groupId, memberId), known -> known == null ? new MemberState() : known));
         if (status != null) {
             member.stale = isStale(status);
         }
@@ -58,7 +58,7 @@ public final class AcceptedMembers {
     }
 
     /** Returns the member if the broker accepted its last heartbeat on this connection. */
-    public Optional<Member> find(String groupId, String memberId) {
+    public Optional<MemberState> find(String groupId, String memberId) {
         return Optional.ofNullable(members.get(key(groupId, memberId)));
     }
 
@@ -77,13 +77,13 @@ public final class AcceptedMembers {
     }
 
     /** The state of one member, according to the broker. */
-    public static final class Member {
+    public static final class MemberState {
 
         private boolean stale;
         private int epoch;
         private @Nullable Uuid topologyId;
 
-        private Member() {}
+        private MemberState() {}
 
         /** Returns whether the member's topology is older than the group's. */
         public boolean isStale() {

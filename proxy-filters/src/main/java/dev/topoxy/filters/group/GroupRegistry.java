@@ -46,7 +46,7 @@ public final class GroupRegistry {
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 32;
 
     private final EvictingMap<String, TrackedGroup> groups;
-    private final EvictingMap<AcceptedMembers.Key, AcceptedMembers.Member> members;
+    private final EvictingMap<AcceptedMembers.Key, AcceptedMembers.MemberState> members;
     private final long maxPartialTopologyBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;

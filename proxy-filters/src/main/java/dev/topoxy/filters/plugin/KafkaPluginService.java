@@ -86,7 +86,7 @@ final class KafkaPluginService implements TopologyDescriptionService {
                 .whenComplete((description, failure) -> {
                     if (description != null) {
                         tracker.found(topology.groupId(), topology.id());
-                    } else if (!PluginFailures.neverCalled(failure)) {
+                    } else if (!PluginFailures.wasNotCalled(failure)) {
                         tracker.missing(topology.groupId(), topology.id());
                     }
                 });

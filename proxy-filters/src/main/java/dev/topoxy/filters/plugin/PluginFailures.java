@@ -37,7 +37,7 @@ final class PluginFailures {
     }
 
     /** Returns whether the plugin was not called, so the failure says nothing about its data. */
-    static boolean neverCalled(@Nullable Throwable failure) {
+    static boolean wasNotCalled(@Nullable Throwable failure) {
         return failure != null
                 && cause(failure) instanceof PluginCallException call
                 && (call.reason() == Reason.REFUSED || call.reason() == Reason.CLOSED);
@@ -51,10 +51,10 @@ final class PluginFailures {
         if (cause instanceof InvalidRequestException invalid) {
             return invalid;
         }
-        boolean fitForClients = cause instanceof TopologyDescriptionTooLargeException
+        boolean safeForClients = cause instanceof TopologyDescriptionTooLargeException
                 || cause instanceof StoreFullException
                 || cause instanceof PluginCallException;
-        String message = fitForClients ? cause.getMessage() : UNEXPECTED;
+        String message = safeForClients ? cause.getMessage() : UNEXPECTED;
         ApiException failed = new StreamsTopologyDescriptionUpdateFailedException(message);
         failed.initCause(cause);
         return failed;

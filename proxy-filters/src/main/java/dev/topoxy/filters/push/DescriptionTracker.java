@@ -194,7 +194,7 @@ public final class DescriptionTracker {
      *
      * @return false if the group is no longer tracked, so the stored description has no owner
      */
-    public boolean inDoubt(String groupId) {
+    public boolean invalidate(String groupId) {
         return change(groupId, known -> known.with(afterChange()));
     }
 

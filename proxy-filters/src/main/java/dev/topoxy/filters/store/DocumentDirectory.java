@@ -32,7 +32,7 @@ final class DocumentDirectory implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DocumentDirectory.class);
 
-    /** Maximum size of a file that is read. Written ones are much smaller, see {@link GroupDocument#fitting}. */
+    /** Maximum size of a file that is read. Written ones are much smaller, see {@link GroupDocument#trimmed}. */
     private static final long MAX_FILE_BYTES = 64 << 20;
 
     private static final String UNFINISHED = ".tmp";

@@ -95,7 +95,7 @@ public record GroupDocument(String groupId, Instant lastSeen, List<DescriptionVe
      * Returns the document without the oldest versions that exceed {@link #MAX_JSON_BYTES}. The newest version always
      * stays.
      */
-    GroupDocument fitting() {
+    GroupDocument trimmed() {
         long bytes = 0;
         int fitting = 0;
         for (DescriptionVersion version : versions) {

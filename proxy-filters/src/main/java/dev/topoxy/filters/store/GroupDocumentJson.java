@@ -125,7 +125,7 @@ public final class GroupDocumentJson {
      *
      * @param in the document; closed by this method
      * @param maxVersions the maximum number of versions to read, newest first, at least 1. Versions beyond the size
-     *     limit of {@link GroupDocument#fitting} are skipped as well
+     *     limit of {@link GroupDocument#trimmed} are skipped as well
      * @return the document, or empty if it has a newer format than this version supports
      * @throws DamagedDocumentException if the content is not a document
      * @throws UncheckedIOException if the stream cannot be read

@@ -224,7 +224,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
             before.ifPresent(document -> work.add(document.bytes()));
             GroupDocument after = before.map(document -> document.with(version, history))
                     .orElseGet(() -> GroupDocument.of(groupId, version))
-                    .fitting();
+                    .trimmed();
             if (reportsLocalChanges()) {
                 return put(after);
             }
@@ -280,7 +280,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
             return call.get();
         }
         long bytes = BYTES_PER_WAITING_CALL + (long) Character.BYTES * groupId.length();
-        if (!memory.tryWork(bytes)) {
+        if (!memory.tryAcquireForWork(bytes)) {
             return CompletableFuture.failedFuture(memory.full(bytes));
         }
         return call.get().whenComplete((result, failure) -> memory.release(bytes));

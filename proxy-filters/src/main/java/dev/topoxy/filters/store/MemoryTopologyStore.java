@@ -33,7 +33,7 @@ public final class MemoryTopologyStore extends HistoryStore {
         PackedJson packed = PackedJson.written(json -> GroupDocumentJson.write(document, json));
         PackedJson before = documents.get(document.groupId());
         long growth = size(packed) - size(before);
-        if (growth > 0 && !memory().tryKeep(growth)) {
+        if (growth > 0 && !memory().tryAcquireForStorage(growth)) {
             return CompletableFuture.failedFuture(memory().full(growth));
         }
         documents.put(document.groupId(), packed);

@@ -19,25 +19,25 @@ import org.apache.kafka.common.config.ConfigException;
  */
 public final class StoreConfigKeys {
 
-    private final ConfigDef own;
-    private final Map<String, List<ConfigDef>> passedOn;
+    private final ConfigDef storeKeys;
+    private final Map<String, List<ConfigDef>> clientKeys;
     private final Consumer<Map<String, String>> crossCheck;
     private final Function<Map<String, String>, Map<String, String>> fileCheck;
 
     private StoreConfigKeys(
-            ConfigDef own,
-            Map<String, List<ConfigDef>> passedOn,
+            ConfigDef storeKeys,
+            Map<String, List<ConfigDef>> clientKeys,
             Consumer<Map<String, String>> crossCheck,
             Function<Map<String, String>, Map<String, String>> fileCheck) {
-        this.own = own;
-        this.passedOn = passedOn;
+        this.storeKeys = storeKeys;
+        this.clientKeys = clientKeys;
         this.crossCheck = crossCheck;
         this.fileCheck = fileCheck;
     }
 
     /** Returns the keys of a store that accepts only the given ones. */
-    public static StoreConfigKeys of(ConfigDef own) {
-        return new StoreConfigKeys(own, Map.of(), config -> {}, config -> Map.of());
+    public static StoreConfigKeys of(ConfigDef storeKeys) {
+        return new StoreConfigKeys(storeKeys, Map.of(), config -> {}, config -> Map.of());
     }
 
     /**
@@ -45,19 +45,19 @@ public final class StoreConfigKeys {
      * use them.
      */
     public StoreConfigKeys with(String prefix, ConfigDef... clients) {
-        Map<String, List<ConfigDef>> more = new TreeMap<>(passedOn);
+        Map<String, List<ConfigDef>> more = new TreeMap<>(clientKeys);
         more.put(prefix, List.of(clients));
-        return new StoreConfigKeys(own, more, crossCheck, fileCheck);
+        return new StoreConfigKeys(storeKeys, more, crossCheck, fileCheck);
     }
 
     /** Adds a check of the whole configuration, which throws {@link ConfigException} if it fails. */
     public StoreConfigKeys withCheck(Consumer<Map<String, String>> check) {
-        return new StoreConfigKeys(own, passedOn, check, fileCheck);
+        return new StoreConfigKeys(storeKeys, clientKeys, check, fileCheck);
     }
 
     /** Adds a check that may read files, such as keystores. It returns the problems by key. */
     public StoreConfigKeys withFileCheck(Function<Map<String, String>, Map<String, String>> check) {
-        return new StoreConfigKeys(own, passedOn, crossCheck, check);
+        return new StoreConfigKeys(storeKeys, clientKeys, crossCheck, check);
     }
 
     public boolean isKnown(String key) {
@@ -65,19 +65,19 @@ public final class StoreConfigKeys {
     }
 
     /** Returns whether the key is passed on to a client, which may know it. */
-    public boolean isPassedOn(String key) {
-        return passedOn(key).isPresent();
+    public boolean isClientKey(String key) {
+        return clientKeys(key).isPresent();
     }
 
     /** Returns the valid keys that a user may have meant by this one. */
     public List<String> similarKeys(String key) {
-        return passedOn(key)
+        return clientKeys(key)
                 .map(passed -> passed.getValue().stream()
                         .flatMap(client -> client.names().stream())
                         .map(passed.getKey()::concat)
                         .distinct()
                         .toList())
-                .orElseGet(() -> Stream.concat(own.configKeys().keySet().stream(), passedOn.keySet().stream())
+                .orElseGet(() -> Stream.concat(storeKeys.configKeys().keySet().stream(), clientKeys.keySet().stream())
                         .toList());
     }
 
@@ -105,7 +105,7 @@ public final class StoreConfigKeys {
     }
 
     /** Returns the problem with the configuration as a whole, if there is one. Each value must be valid. */
-    public Optional<String> contradiction(Map<String, String> config) {
+    public Optional<String> findConflict(Map<String, String> config) {
         try {
             TopologyDescriptionStore.check(config);
             crossCheck.accept(config);
@@ -125,8 +125,8 @@ public final class StoreConfigKeys {
 
     private List<ConfigDef.ConfigKey> definitions(String key) {
         List<ConfigDef.ConfigKey> found = new ArrayList<>();
-        Optional.ofNullable(own.configKeys().get(key)).ifPresent(found::add);
-        passedOn(key).ifPresent(passed -> {
+        Optional.ofNullable(storeKeys.configKeys().get(key)).ifPresent(found::add);
+        clientKeys(key).ifPresent(passed -> {
             String name = key.substring(passed.getKey().length());
             passed.getValue()
                     .forEach(client ->
@@ -135,8 +135,8 @@ public final class StoreConfigKeys {
         return found;
     }
 
-    private Optional<Map.Entry<String, List<ConfigDef>>> passedOn(String key) {
-        return passedOn.entrySet().stream()
+    private Optional<Map.Entry<String, List<ConfigDef>>> clientKeys(String key) {
+        return clientKeys.entrySet().stream()
                 .filter(passed -> key.startsWith(passed.getKey()))
                 .findFirst();
     }

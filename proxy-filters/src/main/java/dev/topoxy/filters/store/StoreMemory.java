@@ -15,7 +15,7 @@ public final class StoreMemory {
     }
 
     /** Acquires memory for permanent data: an index entry, or a document that exists nowhere else. */
-    public boolean tryKeep(long bytes) {
+    public boolean tryAcquireForStorage(long bytes) {
         return share.used() + bytes <= share.capacity() / 8 * 7 && share.tryAcquireQuietly(bytes);
     }
 
@@ -25,7 +25,7 @@ public final class StoreMemory {
     }
 
     /** Acquires memory for cached data that can be read again. */
-    public boolean tryCache(long bytes) {
+    public boolean tryAcquireForCache(long bytes) {
         return share.used() + bytes <= share.capacity() / 4 && share.tryAcquireQuietly(bytes);
     }
 
@@ -35,7 +35,7 @@ public final class StoreMemory {
     }
 
     /** Acquires memory for short-lived work. */
-    public boolean tryWork(long bytes) {
+    public boolean tryAcquireForWork(long bytes) {
         return share.tryAcquireQuietly(bytes);
     }
 

@@ -33,7 +33,7 @@ final class SummaryIndex {
         if (summaries.replace(groupId, summary) != null) {
             return true;
         }
-        if (!memory.tryKeep(size(groupId))) {
+        if (!memory.tryAcquireForStorage(size(groupId))) {
             return false;
         }
         if (summaries.put(groupId, summary) != null) {

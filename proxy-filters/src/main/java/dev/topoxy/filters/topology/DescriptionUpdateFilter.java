@@ -93,7 +93,7 @@ final class DescriptionUpdateFilter
      */
     private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> review(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
-        Push push = Push.of(request);
+        PushHeader push = PushHeader.of(request);
         return checks.checkRequest(push, call)
                 .thenCompose(allowed -> changes.described(
                         push.groupId(), push.memberId(), DescriptionCodec.decode(request.topologyDescription()), call))
@@ -105,7 +105,7 @@ final class DescriptionUpdateFilter
     private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> serve(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
         cluster.listener().pushReceived();
-        Push push = Push.of(request);
+        PushHeader push = PushHeader.of(request);
         return checks.check(push, call)
                 .thenCompose(topology -> store(request, topology, call))
                 .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
@@ -144,18 +144,18 @@ final class DescriptionUpdateFilter
                 .orElse(true);
         return maxBytes <= 0 || !proxyServes
                 ? Integer.MAX_VALUE
-                : (int) Math.min(Integer.MAX_VALUE, (long) maxBytes + Push.MAX_OTHER_BYTES);
+                : (int) Math.min(Integer.MAX_VALUE, (long) maxBytes + PushHeader.MAX_OTHER_BYTES);
     }
 
     @Override
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handleOversized(
             OversizedRequest request, Call call) {
         cluster.listener().pushReceived();
-        Push push;
+        PushHeader push;
         try {
-            push = Push.of(request);
+            push = PushHeader.of(request);
         } catch (InvalidRequestException e) {
-            return CompletableFuture.completedFuture(reject(new Push("", "", 0, () -> 0), e, call));
+            return CompletableFuture.completedFuture(reject(new PushHeader("", "", 0, () -> 0), e, call));
         }
         ApiException tooLarge = Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
                 "The request of " + request.frameBytes() + " bytes is larger than the proxy accepts.");
@@ -163,7 +163,7 @@ final class DescriptionUpdateFilter
                 .handle((allowed, failure) -> reject(push, failure == null ? tooLarge : failure, call));
     }
 
-    private StreamsGroupTopologyDescriptionUpdateResponseData accept(Push push) {
+    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push) {
         cluster.groups().pushed(push.groupId(), Optional.empty());
         cluster.groups()
                 .setDescriptionBytes(push.groupId(), push.descriptionBytes().getAsInt());
@@ -171,7 +171,7 @@ final class DescriptionUpdateFilter
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
 
-    private StreamsGroupTopologyDescriptionUpdateResponseData reject(Push push, Throwable failure, Call call) {
+    private StreamsGroupTopologyDescriptionUpdateResponseData reject(PushHeader push, Throwable failure, Call call) {
         ApiError error = errorOf(failure);
         // The other errors say nothing about the group, because the client may not be a member.
         if (error.error() == Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) {
@@ -188,7 +188,7 @@ final class DescriptionUpdateFilter
     }
 
     private StreamsGroupTopologyDescriptionUpdateResponseData errorResponse(
-            Push push, ApiError error, Throwable failure, Call call) {
+            PushHeader push, ApiError error, Throwable failure, Call call) {
         LOG.warn(
                 call,
                 () -> "Topology description " + push + " was rejected with " + error.error() + ": "

@@ -33,7 +33,7 @@ final class PushChecks {
      *
      * @return the topology that the push describes
      */
-    CompletableFuture<TopologyVersion> check(Push push, Call call) {
+    CompletableFuture<TopologyVersion> check(PushHeader push, Call call) {
         return checkRequest(push, call)
                 .thenCompose(allowed -> GroupQueries.describe(call, push.groupId())
                         .thenCombine(
@@ -42,7 +42,7 @@ final class PushChecks {
     }
 
     /** Runs the checks that do not depend on the group's members. They are sufficient for a waiting member. */
-    CompletableFuture<Void> checkRequest(Push push, Call call) {
+    CompletableFuture<Void> checkRequest(PushHeader push, Call call) {
         return GroupQueries.checkReadAccess(call, push.groupId()).thenAccept(error -> {
             if (error != Errors.NONE && !isAboutThisGroup(error)) {
                 throw error.exception();
@@ -65,7 +65,7 @@ final class PushChecks {
         return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private void requireNotTooLarge(Push push) {
+    private void requireNotTooLarge(PushHeader push) {
         int maxBytes = cluster.settings().maxBytes();
         int bytes = push.descriptionBytes().getAsInt();
         if (maxBytes <= 0 || bytes <= maxBytes) {
@@ -83,7 +83,7 @@ final class PushChecks {
                         + TopologyDescriptionSettings.MAX_BYTES_NAME + " allows.");
     }
 
-    private static void requireIds(Push push) {
+    private static void requireIds(PushHeader push) {
         if (push.memberId().trim().isEmpty()) {
             throw new InvalidRequestException("MemberId can't be empty.");
         }
@@ -92,7 +92,7 @@ final class PushChecks {
         }
     }
 
-    private TopologyVersion topologyOf(Push push, DescribedGroup group, String clusterId) {
+    private TopologyVersion topologyOf(PushHeader push, DescribedGroup group, String clusterId) {
         Errors error = Errors.forCode(group.errorCode());
         return switch (error) {
             case NONE -> described(push, group, clusterId);
@@ -101,7 +101,7 @@ final class PushChecks {
         };
     }
 
-    private TopologyVersion described(Push push, DescribedGroup group, String clusterId) {
+    private TopologyVersion described(PushHeader push, DescribedGroup group, String clusterId) {
         if (group.members().stream().noneMatch(member -> member.memberId().equals(push.memberId()))) {
             throw unknownMember(push);
         }
@@ -117,8 +117,8 @@ final class PushChecks {
      * Returns the topology that is known from the member's heartbeats. Used if the client has READ on the group, but
      * the broker does not let it describe the group.
      */
-    private TopologyVersion fromHeartbeats(Push push) {
-        AcceptedMembers.Member member =
+    private TopologyVersion fromHeartbeats(PushHeader push) {
+        AcceptedMembers.MemberState member =
                 members.find(push.groupId(), push.memberId()).orElseThrow(() -> unknownMember(push));
         TopologyVersion topology = cluster.groups()
                 .current(push.groupId())
@@ -128,14 +128,14 @@ final class PushChecks {
         return topology;
     }
 
-    private static void requireEpoch(Push push, int current) {
+    private static void requireEpoch(PushHeader push, int current) {
         if (push.epoch() != current) {
             throw new InvalidRequestException("Topology epoch " + push.epoch()
                     + " does not match the group's current topology epoch " + current + ".");
         }
     }
 
-    private static UnknownMemberIdException unknownMember(Push push) {
+    private static UnknownMemberIdException unknownMember(PushHeader push) {
         return new UnknownMemberIdException(
                 "Member " + push.memberId() + " is not a member of group " + push.groupId() + ".");
     }

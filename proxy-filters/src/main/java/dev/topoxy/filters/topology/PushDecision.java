@@ -65,7 +65,7 @@ final class PushDecision {
         boolean canPush = call.version() >= 1;
         cluster.groups().heartbeat(request, response, call.context(), canPush);
         cluster.plugin().groupSeen(groupId);
-        AcceptedMembers.Member member = members.accepted(groupId, request.memberId(), response.status());
+        AcceptedMembers.MemberState member = members.accepted(groupId, request.memberId(), response.status());
         return countMembers(groupId, call)
                 .thenCompose(counted -> learnTopology(member, request, emptyAt, call))
                 .thenCompose(learned ->
@@ -102,7 +102,7 @@ final class PushDecision {
 
     /** Learns the group's topology if the member has just joined with it. */
     private CompletableFuture<Void> learnTopology(
-            AcceptedMembers.Member member, StreamsGroupHeartbeatRequestData request, OptionalLong emptyAt, Call call) {
+            AcceptedMembers.MemberState member, StreamsGroupHeartbeatRequestData request, OptionalLong emptyAt, Call call) {
         StreamsGroupHeartbeatRequestData.Topology joined = request.topology();
         if (joined == null || member.isStale()) {
             return CompletableFuture.completedFuture(null);
@@ -120,7 +120,7 @@ final class PushDecision {
 
     /** Sets the flag if the proxy serves descriptions. */
     private CompletableFuture<Void> decide(
-            AcceptedMembers.Member member, String groupId, StreamsGroupHeartbeatResponseData response, Call call) {
+            AcceptedMembers.MemberState member, String groupId, StreamsGroupHeartbeatResponseData response, Call call) {
         return broker.server(call, groupId)
                 .thenCompose(server -> server == NativeSupport.Server.PROXY
                         ? topologyOf(member, groupId, call)
@@ -130,7 +130,7 @@ final class PushDecision {
     }
 
     /** Returns whether the member must push. The caller must then ask it. */
-    private boolean requestPush(TopologyVersion topology, AcceptedMembers.Member member, Call call) {
+    private boolean requestPush(TopologyVersion topology, AcceptedMembers.MemberState member, Call call) {
         if (!cluster.isLoaded()) {
             return false;
         }
@@ -157,7 +157,7 @@ final class PushDecision {
      * already does.
      */
     private CompletableFuture<Optional<TopologyVersion>> topologyOf(
-            AcceptedMembers.Member member, String groupId, Call call) {
+            AcceptedMembers.MemberState member, String groupId, Call call) {
         if (member.isStale()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

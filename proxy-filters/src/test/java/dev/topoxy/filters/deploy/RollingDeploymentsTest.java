@@ -111,7 +111,7 @@ class RollingDeploymentsTest {
             assertThat(deployment.allowed()).contains(true);
             assertThat(deployment.oldMembers()).containsExactly("old2");
             assertThat(deployment.newMembers())
-                    .extracting(Deployment.Member::memberId)
+                    .extracting(Deployment.NewMember::memberId)
                     .containsExactly("new");
             assertThat(deployment.consequences()).isNotEmpty();
             assertThat(deployment.description().orElseThrow().digest())

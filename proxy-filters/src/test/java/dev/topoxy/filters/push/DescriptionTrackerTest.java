@@ -54,7 +54,7 @@ class DescriptionTrackerTest {
         markMissing();
         tracker.rejected("g", FIRST);
         tracker.stored("g", FIRST);
-        tracker.inDoubt("g");
+        tracker.invalidate("g");
         markMissing();
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.ASK);
     }

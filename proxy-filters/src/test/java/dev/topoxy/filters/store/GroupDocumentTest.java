@@ -142,7 +142,7 @@ class GroupDocumentTest {
     void the_oldest_versions_are_removed_when_a_document_becomes_too_large() {
         GroupDocument document = GroupDocument.of("g", version(1, large('a')));
         for (int i = 2; i <= 10; i++) {
-            document = document.with(version(i, large((char) ('a' + i))), 10).fitting();
+            document = document.with(version(i, large((char) ('a' + i))), 10).trimmed();
         }
         assertThat(document.versions()).hasSize(4).startsWith(version(10, large((char) ('a' + 10))));
         assertThat(GroupDocumentJson.write(document)).hasSizeLessThan(5 << 20);

@@ -27,7 +27,7 @@ final class ClientSecurity {
      * @param key the key in the client's configuration
      * @param text the problem; contains no secrets
      */
-    record Problem(String key, String text) {}
+    record InvalidSetting(String key, String text) {}
 
     private static final String JAAS_EXAMPLE = ": write '" + PlainLoginModule.class.getName()
             + " required username=\"...\" password=\"...\";', or the equivalent for your mechanism";
@@ -41,17 +41,17 @@ final class ClientSecurity {
         this.config = config;
     }
 
-    Optional<Problem> problem() {
+    Optional<InvalidSetting> problem() {
         SecurityProtocol protocol =
                 SecurityProtocol.forName(config.getString(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG));
-        Optional<Problem> tls = protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL
+        Optional<InvalidSetting> tls = protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL
                 ? tlsProblem()
                 : Optional.empty();
         boolean sasl = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
         return tls.isEmpty() && sasl ? saslProblem() : tls;
     }
 
-    private Optional<Problem> tlsProblem() {
+    private Optional<InvalidSetting> tlsProblem() {
         if (config.getClass(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) != null) {
             // Only the custom factory can validate its settings.
             return Optional.empty();
@@ -59,7 +59,7 @@ final class ClientSecurity {
         for (String key : STORES) {
             String file = config.getString(key);
             if (file != null && !Files.isReadable(Path.of(file))) {
-                return Optional.of(new Problem(key, "'" + file + "' is not a readable file"));
+                return Optional.of(new InvalidSetting(key, "'" + file + "' is not a readable file"));
             }
         }
         try (DefaultSslEngineFactory engines = new DefaultSslEngineFactory()) {
@@ -72,7 +72,7 @@ final class ClientSecurity {
                     text = "cannot be opened: its password is wrong";
                 }
             }
-            return Optional.of(new Problem(storeNamedIn(String.valueOf(e.getMessage())), text));
+            return Optional.of(new InvalidSetting(storeNamedIn(String.valueOf(e.getMessage())), text));
         }
     }
 
@@ -88,7 +88,7 @@ final class ClientSecurity {
                 : SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG;
     }
 
-    private Optional<Problem> saslProblem() {
+    private Optional<InvalidSetting> saslProblem() {
         if (config.getPassword(SaslConfigs.SASL_JAAS_CONFIG) == null) {
             return System.getProperty("java.security.auth.login.config") == null
                     ? jaasProblem("is missing" + JAAS_EXAMPLE)
@@ -120,8 +120,8 @@ final class ClientSecurity {
         return Optional.empty();
     }
 
-    private static Optional<Problem> jaasProblem(String text) {
-        return Optional.of(new Problem(SaslConfigs.SASL_JAAS_CONFIG, text));
+    private static Optional<InvalidSetting> jaasProblem(String text) {
+        return Optional.of(new InvalidSetting(SaslConfigs.SASL_JAAS_CONFIG, text));
     }
 
     private static Optional<Class<?>> moduleFor(String mechanism) {

@@ -153,7 +153,7 @@ public final class KafkaTopologyStore extends HistoryStore {
     /** Writes the document. If it is too large for the topic, writes only its newest versions. */
     private CompletableFuture<TopicRecord> writeFitting(GroupDocument document, long after) {
         long bytes = document.jsonBytes();
-        if (!memory().tryWork(bytes)) {
+        if (!memory().tryAcquireForWork(bytes)) {
             return CompletableFuture.failedFuture(memory().full(bytes));
         }
         byte[] json = GroupDocumentJson.write(document);

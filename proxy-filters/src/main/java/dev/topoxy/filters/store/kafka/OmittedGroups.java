@@ -29,7 +29,7 @@ final class OmittedGroups {
         if (tooMany || hashes.contains(hash)) {
             return;
         }
-        if (hashes.size() < MAX_GROUPS && memory.tryWork(BYTES_PER_GROUP)) {
+        if (hashes.size() < MAX_GROUPS && memory.tryAcquireForWork(BYTES_PER_GROUP)) {
             hashes.add(hash);
         } else {
             tooMany = true;

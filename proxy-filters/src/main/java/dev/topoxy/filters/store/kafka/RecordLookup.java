@@ -40,7 +40,7 @@ final class RecordLookup implements TopicDocuments.Records {
     public Optional<byte[]> read(int partition, long offset) {
         try {
             if (!lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw late();
+                throw timedOut();
             }
         } catch (InterruptedException e) {
             throw new InterruptException(e);
@@ -66,7 +66,7 @@ final class RecordLookup implements TopicDocuments.Records {
                     return record.offset() == offset ? Optional.ofNullable(record.value()) : Optional.empty();
                 }
             }
-            throw late();
+            throw timedOut();
         } catch (OffsetOutOfRangeException e) {
             return Optional.empty();
         } finally {
@@ -75,7 +75,7 @@ final class RecordLookup implements TopicDocuments.Records {
         }
     }
 
-    private TimeoutException late() {
+    private TimeoutException timedOut() {
         return new TimeoutException("A record of topic " + settings.topic() + " was not received in time.");
     }
 

@@ -291,13 +291,13 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         return Optional.of(json)
                 .filter(bytes -> memory.mayCache())
                 .map(PackedJson::of)
-                .filter(packed -> memory.tryCache(packed.bytes()));
+                .filter(packed -> memory.tryAcquireForCache(packed.bytes()));
     }
 
     /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
     private boolean holdMerged(GroupDocument merged, TopicRecord record) {
         PackedJson packed = PackedJson.of(GroupDocumentJson.write(merged));
-        if (!memory.tryKeep(packed.bytes())) {
+        if (!memory.tryAcquireForStorage(packed.bytes())) {
             return false;
         }
         GroupSummary summary = merged.summary();

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  * @param descriptionBytes calculates the serialized size of the description, in bytes. Only clients with READ on the
  *     group may cause this work.
  */
-record Push(String groupId, String memberId, int epoch, IntSupplier descriptionBytes) {
+record PushHeader(String groupId, String memberId, int epoch, IntSupplier descriptionBytes) {
 
     /** The maximum size of a string in the protocol, including its length prefix. */
     private static final int MAX_TEXT_BYTES = 3 + Short.MAX_VALUE;
@@ -27,8 +27,8 @@ record Push(String groupId, String memberId, int epoch, IntSupplier descriptionB
 
     private static final int NO_TAGGED_FIELDS = 1;
 
-    static Push of(StreamsGroupTopologyDescriptionUpdateRequestData request) {
-        return new Push(
+    static PushHeader of(StreamsGroupTopologyDescriptionUpdateRequestData request) {
+        return new PushHeader(
                 request.groupId(),
                 request.memberId(),
                 request.topologyEpoch(),
@@ -40,14 +40,14 @@ record Push(String groupId, String memberId, int epoch, IntSupplier descriptionB
      *
      * @throws InvalidRequestException if the request does not begin with these fields
      */
-    static Push of(OversizedRequest request) {
+    static PushHeader of(OversizedRequest request) {
         ByteBufferAccessor body = new ByteBufferAccessor(request.bodyStart().slice());
         try {
             String groupId = text(body);
             String memberId = text(body);
             int epoch = body.readInt();
             int before = request.bodyStart().remaining() - body.remaining();
-            return new Push(groupId, memberId, epoch, () -> request.bodyBytes() - before - NO_TAGGED_FIELDS);
+            return new PushHeader(groupId, memberId, epoch, () -> request.bodyBytes() - before - NO_TAGGED_FIELDS);
         } catch (RuntimeException e) {
             throw new InvalidRequestException(
                     "The request does not begin with a group id, a member id and an epoch.", e);
