@@ -1,0 +1,225 @@
+package dev.topoxy.filters.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.TopologyChanges;
+import dev.topoxy.filters.deploy.Deployment.State;
+import java.util.Optional;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Checks which changes of a topology may be deployed. */
+class ChangeReviewTest extends DeploymentFixture {
+
+    @Test
+    void a_change_that_loses_state_is_refused_with_the_reason_unless_all_changes_are_allowed() {
+        join(OLD, "old");
+        join(AppVersion.of("sums"), "new");
+
+        StreamsGroupHeartbeatResponseData refused = beat("new");
+        assertThat(refused.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+        assertThat(refused.errorMessage()).contains("sums will start empty", "set topology.changes to allow");
+        assertThat(deployments.find(AppVersion.APPLICATION)).hasValueSatisfying(deployment -> {
+            assertThat(deployment.state()).isEqualTo(State.REFUSED);
+            assertThat(deployment.reason())
+                    .hasValueSatisfying(reason -> assertThat(reason).contains("sums will start empty"));
+        });
+        assertThat(coordinator.members).containsExactly("old");
+
+        allow(TopologyChanges.ALLOW);
+        join(AppVersion.of("sums"), "new");
+        leave("old");
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void a_change_that_can_never_run_is_refused_even_if_all_changes_are_allowed() {
+        allow(TopologyChanges.ALLOW);
+        join(OLD, "old");
+        join(OLD.withPartitions(8), "new");
+
+        assertThat(beat("new").errorMessage())
+                .contains("shop-by-key-repartition", "needs 8 partitions")
+                .doesNotContain("topology.changes");
+    }
+
+    @Test
+    void existing_repartition_topics_keep_their_partitions_although_a_new_coordinator_does_not_know_them() {
+        allow(TopologyChanges.ALLOW);
+        join(OLD.withPartitions(0), "old");
+        leave("old");
+        join(OLD.withPartitions(8), "new");
+
+        assertThat(beat("new").errorMessage()).contains("needs 8 partitions, and the topic has 4");
+    }
+
+    @Test
+    void a_larger_input_topic_may_require_more_partitions_than_a_repartition_topic_has() {
+        allow(TopologyChanges.ALLOW);
+        coordinator.topics.put("large", 8);
+        join(OLD.withPartitions(0), "old");
+        join(OLD.withPartitions(0).withInput("large"), "new");
+
+        assertThat(beat("new").errorMessage()).contains("needs 8 partitions, and the topic has 4");
+    }
+
+    @Test
+    void a_version_without_its_input_topic_does_not_replace_the_running_one() {
+        allow(TopologyChanges.ALLOW);
+        join(OLD, "old");
+        join(OLD.withInput("missing"), "new");
+
+        assertThat(beat("new").errorMessage()).contains("missing does not exist", "Create it before you deploy");
+    }
+
+    @Test
+    void a_second_deployment_waits_for_the_first_one_and_is_compared_with_it() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "first");
+        join(AppVersion.of("totals", "refunds"), "second");
+        beat("second");
+        leave("old");
+        assertThat(beat("first").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        describe(WITH_RETURNS, "first");
+
+        StreamsGroupHeartbeatResponseData outdated = beat("second");
+        assertThat(outdated.memberEpoch()).isEqualTo(ChangedTopologyHandler.WAITING_EPOCH);
+        assertThat(beat("second").topologyDescriptionRequired()).isTrue();
+        describe(AppVersion.of("totals", "refunds"), "second");
+
+        assertThat(beat("second").errorMessage()).contains("returns");
+    }
+
+    @Test
+    void a_rollback_to_the_previous_version_is_safe_although_it_removes_what_was_added() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        leave("old");
+        beat("new");
+        describe(WITH_RETURNS, "new");
+
+        join(OLD, "old");
+        leave("new");
+        assertThat(beat("old").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+
+        // A version that never ran is no rollback.
+        join(AppVersion.of(), "other");
+        assertThat(beat("other").errorMessage()).contains("totals will be removed");
+    }
+
+    @Test
+    void only_the_same_version_continues_with_the_records_that_remain_after_a_rollback() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        leave("old");
+        beat("new");
+        describe(WITH_RETURNS, "new");
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
+        join(OLD, "old");
+        leave("new");
+        beat("old");
+        describe(OLD, "old");
+
+        join(WITH_REFUNDS, "other");
+        assertThat(beat("other").errorMessage())
+                .contains("they are not empty: shop-returns-changelog. Delete them before you deploy");
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").errorMessage()).isNull();
+
+        coordinator.topics.remove(RETURNS_CHANGELOG);
+        join(WITH_REFUNDS, "other");
+        assertThat(beat("other").errorMessage()).isNull();
+    }
+
+    @Test
+    void the_topics_of_a_new_version_can_be_created_in_advance_if_the_broker_knows_that_they_are_empty() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").errorMessage()).isNull();
+
+        coordinator.topicsElsewhere.add(RETURNS_CHANGELOG);
+        assertThat(sendAsOldClient(WITH_REFUNDS.join("other")).errorMessage())
+                .contains("shop-returns-changelog (could not be checked)");
+    }
+
+    @Test
+    void clients_that_send_no_description_are_compared_by_their_topics() {
+        sendAsOldClient(OLD.join("old"));
+
+        sendAsOldClient(AppVersion.of("sums").join("lossy"));
+        assertThat(deployments.find(AppVersion.APPLICATION))
+                .flatMap(Deployment::reason)
+                .hasValueSatisfying(reason -> assertThat(reason).contains("sums"));
+
+        sendAsOldClient(WITH_REFUNDS.join("new"));
+        leave("old");
+        assertThat(sendAsOldClient(AppVersion.heartbeat("new", ChangedTopologyHandler.WAITING_EPOCH))
+                        .memberEpoch())
+                .isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void generated_names_cannot_be_compared_without_descriptions() {
+        String generated = "KSTREAM-AGGREGATE-STATE-STORE-0000000003";
+        sendAsOldClient(AppVersion.of(generated).join("old"));
+
+        assertThat(sendAsOldClient(AppVersion.of(generated, "returns").join("new"))
+                        .errorMessage())
+                .contains(generated, "Use Kafka Streams 4.4");
+    }
+
+    @Test
+    void only_a_proxy_that_allows_all_changes_replaces_a_topology_that_the_client_may_not_describe() {
+        coordinator.topology = Optional.of(OLD.join("old").topology());
+        coordinator.members.add("old");
+        coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
+
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("cannot be compared", "describe all topics");
+
+        allow(TopologyChanges.ALLOW);
+        join(WITH_RETURNS, "new");
+        coordinator.members.clear();
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void a_running_version_without_its_source_topic_can_be_replaced_if_all_changes_are_allowed() {
+        sendAsOldClient(OLD.join("old"));
+        coordinator.initialized = false;
+        assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorMessage())
+                .contains("a source topic is missing", "set topology.changes to allow");
+
+        allow(TopologyChanges.ALLOW);
+        sendAsOldClient(WITH_RETURNS.join("new"));
+        leave("old");
+        assertThat(sendAsOldClient(AppVersion.heartbeat("new", ChangedTopologyHandler.WAITING_EPOCH))
+                        .memberEpoch())
+                .isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void a_stored_description_does_not_contain_the_settings_of_internal_topics() {
+        join(OLD, "old");
+        coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
+
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").errorMessage()).contains("settings of internal topics cannot be compared");
+    }
+
+    @Test
+    void a_stored_description_suffices_if_all_changes_are_allowed() {
+        allow(TopologyChanges.ALLOW);
+        join(OLD, "old");
+        coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
+
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").memberEpoch()).isEqualTo(ChangedTopologyHandler.WAITING_EPOCH);
+        leave("old");
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.topoxy.filters.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.TopologyChangeSettings;
+import dev.topoxy.filters.TopologyChanges;
+import dev.topoxy.filters.TopologyDescriptionSettings;
+import dev.topoxy.filters.plugin.PluginListener;
+import dev.topoxy.filters.plugin.PluginLoader;
+import dev.topoxy.filters.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.support.ScriptedConnection;
+import dev.topoxy.filters.topology.TopologyDescriptionFilters;
+import dev.topoxy.filters.topology.TopologyListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** The filters in front of a simulated coordinator, with a clock that advances with each heartbeat. */
+abstract class DeploymentFixture {
+
+    static final AppVersion OLD = AppVersion.of("totals");
+    static final AppVersion WITH_RETURNS = AppVersion.of("totals", "returns");
+    static final AppVersion WITH_REFUNDS = AppVersion.of("totals", "returns", "refunds");
+    static final String RETURNS_CHANGELOG = "shop-returns-changelog";
+    static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+    final SimulatedCoordinator coordinator = new SimulatedCoordinator();
+    final HeapShare heap = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+    private TopologyDescriptionService store;
+    RollingDeployments deployments;
+    ScriptedConnection connection;
+    long now;
+
+    @BeforeEach
+    void start() throws Exception {
+        store = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
+        allow(TopologyChanges.ALLOW_SAFE);
+    }
+
+    /** Starts the proxy with this setting. */
+    void allow(TopologyChanges changes) {
+        TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
+                store,
+                TopologyDescriptionSettings.memory(),
+                new TopologyChangeSettings(changes, Map.of(), TIMEOUT),
+                TopologyListener.NONE,
+                heap,
+                () -> now,
+                () -> Instant.EPOCH.plusNanos(now));
+        deployments = filters.deployments();
+        connection = new ScriptedConnection(coordinator.broker, filters);
+    }
+
+    @AfterEach
+    void closeStore() {
+        store.close();
+    }
+
+    /** Joins, and sends the description if the proxy asks for it. */
+    StreamsGroupHeartbeatResponseData join(AppVersion version, String member) {
+        StreamsGroupHeartbeatResponseData response = send(version.join(member));
+        if (response.topologyDescriptionRequired()) {
+            describe(version, member);
+        }
+        return response;
+    }
+
+    void describe(AppVersion version, String member) {
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
+                .<StreamsGroupTopologyDescriptionUpdateResponseData>send(version.description(member), 0)
+                .join();
+        assertThat(response.errorMessage()).isNull();
+    }
+
+    /** Sends a heartbeat with the epoch of an active or a waiting member. */
+    StreamsGroupHeartbeatResponseData beat(String member) {
+        int epoch = coordinator.members.contains(member)
+                ? SimulatedCoordinator.EPOCH
+                : ChangedTopologyHandler.WAITING_EPOCH;
+        return send(AppVersion.heartbeat(member, epoch));
+    }
+
+    void leave(String member) {
+        send(AppVersion.heartbeat(member, -1));
+    }
+
+    StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData request) {
+        return send(request, 1);
+    }
+
+    StreamsGroupHeartbeatResponseData sendAsOldClient(StreamsGroupHeartbeatRequestData request) {
+        return send(request, 0);
+    }
+
+    StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData request, int version) {
+        now += Duration.ofSeconds(2).toNanos();
+        return connection
+                .<StreamsGroupHeartbeatResponseData>send(request, version)
+                .join();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.topoxy.filters.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.testplugins.LogLines;
+import java.time.Duration;
+import java.util.Collections;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Checks that deployments stay within their limits for memory and logging. */
+class DeploymentLimitsTest extends DeploymentFixture {
+
+    @Test
+    void the_offsets_of_many_thousands_of_partitions_are_not_requested() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 20_000);
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
+        assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS)).isEmpty();
+    }
+
+    @Test
+    void more_than_a_thousand_topics_are_not_compared() {
+        sendAsOldClient(OLD.join("old"));
+
+        assertThat(sendAsOldClient(OLD.withMoreStores(1_000).join("new")).errorMessage())
+                .contains("too large to compare", "set topology.changes to allow");
+    }
+
+    @Test
+    void at_most_a_hundred_consequences_are_kept() {
+        join(OLD.withMoreStores(200), "old");
+        join(OLD, "new");
+
+        assertThat(deployments.find(AppVersion.APPLICATION).orElseThrow().consequences())
+                .hasSize(100);
+    }
+
+    @Test
+    void a_member_continues_to_wait_while_there_is_no_memory_for_its_join() {
+        join(OLD, "old");
+        join(WITH_RETURNS, "new");
+        leave("old");
+
+        assertThat(heap.tryAcquire(heap.capacity())).isTrue();
+        assertThat(beat("new").memberEpoch()).isEqualTo(ChangedTopologyHandler.WAITING_EPOCH);
+        heap.release(heap.capacity());
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_member_does_not_wait_if_its_join_would_use_most_of_the_memory() {
+        join(OLD, "old");
+        StreamsGroupHeartbeatRequestData join = OLD.join("new");
+        join.topology().subtopologies().get(0).setSourceTopics(Collections.nCopies(50_000, "a"));
+
+        assertThat(send(join).errorMessage()).isEqualTo(coordinator.rejection);
+    }
+
+    @Test
+    void topics_are_compared_if_the_descriptions_need_too_much_memory() {
+        join(OLD, "old");
+        send(WITH_RETURNS.join("new"));
+        StreamsGroupTopologyDescriptionUpdateResponseData response = connection
+                .<StreamsGroupTopologyDescriptionUpdateResponseData>send(
+                        WITH_RETURNS.withMoreStores(5_000).description("new"), 0)
+                .join();
+        assertThat(response.errorMessage()).contains("too little memory to compare");
+
+        leave("old");
+        now += Duration.ofSeconds(20).toNanos();
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void a_comparison_that_fails_with_each_heartbeat_does_not_flood_the_log() {
+        join(OLD, "old");
+        coordinator.metadataError = Errors.COORDINATOR_LOAD_IN_PROGRESS;
+
+        try (LogLines log = new LogLines(ChangedTopologyHandler.class)) {
+            for (int i = 0; i < 50; i++) {
+                assertThat(sendAsOldClient(WITH_RETURNS.join("new")).errorCode())
+                        .isZero();
+            }
+            assertThat(log.warnings()).hasSizeBetween(1, 5);
+        }
+    }
+}
