@@ -3,6 +3,7 @@ package dev.topoxy.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.topoxy.filters.support.Race;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.ManualClock;
 import dev.topoxy.filters.testplugins.TestClient;
@@ -11,12 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -329,24 +326,7 @@ class TopologyDescriptionStoreTest {
     @Test
     void a_push_is_requested_from_exactly_one_of_fifty_members() throws Exception {
         var store = store();
-        var threads = Executors.newFixedThreadPool(8);
-        try {
-            var start = new CountDownLatch(1);
-            var members = IntStream.range(0, 50)
-                    .mapToObj(member -> threads.submit(() -> {
-                        start.await();
-                        return pushRequested(store, FIRST);
-                    }))
-                    .toList();
-            start.countDown();
-            int count = 0;
-            for (Future<Boolean> member : members) {
-                count += member.get() ? 1 : 0;
-            }
-            assertThat(count).isEqualTo(1);
-        } finally {
-            threads.shutdownNow();
-        }
+        assertThat(Race.winners(50, () -> pushRequested(store, FIRST))).isEqualTo(1);
     }
 
     @Test

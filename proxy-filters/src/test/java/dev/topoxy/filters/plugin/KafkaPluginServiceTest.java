@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.filters.retry.Backoff;
+import dev.topoxy.filters.support.Race;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.LogLines;
 import dev.topoxy.filters.testplugins.ManualClock;
@@ -17,11 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -312,26 +309,9 @@ class KafkaPluginServiceTest {
     @Test
     void a_push_is_requested_from_one_of_fifty_members_per_backoff() throws Exception {
         awaitPushRequest(VERSION);
-        var threads = Executors.newFixedThreadPool(8);
-        try {
-            for (int window = 0; window < 5; window++) {
-                clock.advance(3_600_000);
-                var start = new CountDownLatch(1);
-                var members = IntStream.range(0, 50)
-                        .mapToObj(member -> threads.submit(() -> {
-                            start.await();
-                            return pushRequested(VERSION);
-                        }))
-                        .toList();
-                start.countDown();
-                int count = 0;
-                for (Future<Boolean> member : members) {
-                    count += member.get() ? 1 : 0;
-                }
-                assertThat(count).isEqualTo(1);
-            }
-        } finally {
-            threads.shutdownNow();
+        for (int window = 0; window < 5; window++) {
+            clock.advance(3_600_000);
+            assertThat(Race.winners(50, () -> pushRequested(VERSION))).isEqualTo(1);
         }
     }
 
