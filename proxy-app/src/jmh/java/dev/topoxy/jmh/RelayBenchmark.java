@@ -1,4 +1,4 @@
-package dev.topoxy.core.jmh;
+package dev.topoxy.jmh;
 
 import dev.topoxy.core.address.AddressMap;
 import dev.topoxy.core.address.AddressRewriters;
@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /** Measures the decoding and rewriting of a response, from the read buffers to the write. */
-@Fork(jvmArgsAppend = {"-Djmh.executor=CUSTOM", "-Djmh.executor.class=dev.topoxy.core.jmh.EventLoopThreads"})
+@Fork(jvmArgsAppend = {"-Djmh.executor=CUSTOM", "-Djmh.executor.class=dev.topoxy.jmh.EventLoopThreads"})
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

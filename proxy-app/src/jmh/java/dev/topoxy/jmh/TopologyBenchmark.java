@@ -1,4 +1,4 @@
-package dev.topoxy.filters.jmh;
+package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
@@ -35,7 +35,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /** Measures requests that the filters handle, including decoding and encoding. */
-@Fork(jvmArgsAppend = {"-Djmh.executor=CUSTOM", "-Djmh.executor.class=dev.topoxy.filters.jmh.EventLoopThreads"})
+@Fork(jvmArgsAppend = {"-Djmh.executor=CUSTOM", "-Djmh.executor.class=dev.topoxy.jmh.EventLoopThreads"})
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

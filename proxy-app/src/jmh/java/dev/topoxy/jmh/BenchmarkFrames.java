@@ -1,4 +1,4 @@
-package dev.topoxy.core.jmh;
+package dev.topoxy.jmh;
 
 import dev.topoxy.core.address.AddressMap;
 import dev.topoxy.core.address.HostPort;

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.jmh;
+package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;

@@ -1,4 +1,4 @@
-package dev.topoxy.filters.jmh;
+package dev.topoxy.jmh;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.LinkedBlockingQueue;

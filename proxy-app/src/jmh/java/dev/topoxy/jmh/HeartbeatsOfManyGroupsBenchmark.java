@@ -1,4 +1,4 @@
-package dev.topoxy.filters.jmh;
+package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
@@ -44,7 +44,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @Fork(jvmArgsAppend = {
     "-Xmx256m",
     "-Djmh.executor=CUSTOM",
-    "-Djmh.executor.class=dev.topoxy.filters.jmh.EventLoopThreads"
+    "-Djmh.executor.class=dev.topoxy.jmh.EventLoopThreads"
 })
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

@@ -1,2 +1,0 @@
-/** JMH benchmarks of the relay. See docs/benchmarks. */
-package dev.topoxy.core.jmh;

@@ -1,2 +1,0 @@
-/** JMH benchmarks of the topology filters. See docs/benchmarks. */
-package dev.topoxy.filters.jmh;
