@@ -20,7 +20,8 @@ final class ConfigFile {
     private final FileChanges changes;
 
     /**
-     * Creates the file. Create it before the configuration is loaded for the first time, so that no change is missed.
+     * Starts watching the file. Call this before the configuration is loaded for the first time, so that no change is
+     * missed.
      *
      * @param loader loader for a changed file
      */
@@ -35,7 +36,7 @@ final class ConfigFile {
         return changes.detect();
     }
 
-    /** Returns whether the file is the same as when it was read. If not, it may still be written. */
+    /** Returns whether the file is the same as when it was read. If not, a write may still be in progress. */
     boolean isUnchanged() {
         return changes.isUnchanged();
     }

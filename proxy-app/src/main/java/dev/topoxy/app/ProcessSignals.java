@@ -99,7 +99,7 @@ final class ProcessSignals implements AutoCloseable {
         return requests.take();
     }
 
-    /** Waits for a signal, but not longer than the timeout. */
+    /** Waits for a signal until the timeout expires. */
     Optional<Request> await(Duration timeout) throws InterruptedException {
         return Optional.ofNullable(requests.poll(timeout.toMillis(), TimeUnit.MILLISECONDS));
     }

@@ -50,7 +50,7 @@ final class RunningProxy implements AutoCloseable {
     private Optional<Admin> admin = Optional.empty();
     private volatile Optional<ProxyServer> server = Optional.empty();
 
-    /** The configuration at the start. Some of its settings apply until the proxy stops. */
+    /** The configuration at startup. Some of its settings apply until the proxy stops. */
     private final ProxyConfig started;
 
     private ProxyConfig current;
@@ -75,8 +75,8 @@ final class RunningProxy implements AutoCloseable {
     /**
      * Starts the proxy. Returns when all listeners are bound.
      *
-     * @throws IOException if the proxy cannot start; the message is complete for the user
-     * @throws PluginLoadException if a plugin cannot be used; the message is complete for the user
+     * @throws IOException if the proxy cannot start; the message can be shown to the user
+     * @throws PluginLoadException if a plugin cannot be used; the message can be shown to the user
      */
     static RunningProxy start(ProxyConfig config) throws IOException, PluginLoadException {
         log.info("topoxy {} on Java {}", Topoxy.version(), Runtime.version());

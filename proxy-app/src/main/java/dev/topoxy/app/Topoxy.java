@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * The program {@code topoxy}. Runs the proxy, checks its configuration, or runs a {@link Command}. The exit code is 0
+ * The {@code topoxy} program. Runs the proxy, checks its configuration, or runs a {@link Command}. The exit code is 0
  * for success, 1 if the program could not run, 2 for invalid options or configuration, 4 if a topology was rejected,
  * and 128 plus the signal number after a second signal. User errors are printed without a stack trace.
  */

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Settings for the topology descriptions of one cluster.
  *
- * @param plugin name of a store in {@link BuiltInStores}, or of a class that implements the plugin interface of this
- *     product or of Kafka 4.4
+ * @param plugin name of a store in {@link BuiltInStores}, or of a class that implements the plugin interface of Topoxy
+ *     or of Kafka 4.4
  * @param pluginsDirectory directory of plugin jars; each jar, or each subdirectory of jars, gets a separate class
  *     loader
  * @param pluginConfig settings for the plugin's {@code configure}

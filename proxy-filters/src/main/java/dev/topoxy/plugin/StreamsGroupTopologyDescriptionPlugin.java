@@ -64,8 +64,8 @@ public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, Aut
 
     /**
      * Deletes the descriptions of a group that no longer exists. This method must also succeed if nothing is stored for
-     * the group. The proxy calls it for new groups too, in case an earlier group with the same ID was deleted without
-     * the proxy.
+     * the group. The proxy calls it for new groups too, in case an earlier group with the same ID was deleted directly
+     * on the broker.
      *
      * <p>After a failure, the proxy calls this method again while members of a group with this ID send heartbeats.
      *

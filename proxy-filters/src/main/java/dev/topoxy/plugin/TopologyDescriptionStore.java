@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * and may be called for several groups at the same time.
  *
  * <p>This class keeps one small record in memory for each group that was seen within the expiry time. When memory is
- * low, it forgets the groups that were not seen for the longest time. Their descriptions do not expire until the groups
+ * low, it forgets the least recently seen groups. Their descriptions do not expire until the groups
  * are seen or adopted again.
  *
  * <p>A subclass that overrides {@link #configure} or {@link #close} must call the {@code super} method.
@@ -170,8 +170,7 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Registers a description that is already in the store, for a group whose last heartbeat was some time ago. You can
-     * also call this method later than {@code configure}, when a description was added to the store without this
-     * object.
+     * also call this method after {@code configure}, if another process has added a description to the store.
      *
      * @param unseenFor time since the group's last heartbeat, as far as the store knows
      */
@@ -379,8 +378,8 @@ public abstract class TopologyDescriptionStore
     protected void swept() {}
 
     /**
-     * Returns whether this class tracks the group. When memory is low, the groups that were not seen for the longest
-     * time are no longer tracked.
+     * Returns whether this class tracks the group. When memory is low, the least recently seen groups are no longer
+     * tracked.
      */
     protected final boolean isTracked(String groupId) {
         return tracker.tracks(groupId);

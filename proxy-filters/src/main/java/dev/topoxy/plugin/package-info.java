@@ -1,4 +1,4 @@
-/** The public API for topology description plugins. All other packages of this product are internal. */
+/** The public API for topology description plugins. All other Topoxy packages are internal. */
 @NullMarked
 package dev.topoxy.plugin;
 

@@ -57,7 +57,7 @@ public final class Admin implements AutoCloseable {
      * Binds the port and serves health checks.
      *
      * @param metrics metrics to serve later
-     * @throws IOException if the port cannot be bound; the message is complete for the user
+     * @throws IOException if the port cannot be bound; the message can be shown to the user
      */
     public static Admin start(AdminConfig config, AdminPort port, Health health, Metrics metrics) throws IOException {
         return new Admin(

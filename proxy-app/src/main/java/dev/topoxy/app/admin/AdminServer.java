@@ -63,7 +63,7 @@ public final class AdminServer implements AutoCloseable {
      *
      * @param share heap share that is charged for requests
      * @param routes routes that are always available
-     * @throws IOException if the port cannot be bound; the message is complete for the user
+     * @throws IOException if the port cannot be bound; the message can be shown to the user
      */
     static AdminServer start(AdminConfig config, AdminPort port, HeapShare share, List<Route> routes)
             throws IOException {

@@ -48,7 +48,7 @@ final class EventStreams {
     private @Nullable ScheduledFuture<?> timer;
 
     /**
-     * Creates an object without connections.
+     * Creates an instance with no connections.
      *
      * @param share heap share that is charged for events until all connections have received them
      */
@@ -58,7 +58,7 @@ final class EventStreams {
         this.eventLoop = eventLoop;
     }
 
-    /** Identifies equal requests. */
+    /** Identifies identical requests. */
     private record Key(List<String> path, Map<String, List<String>> query) {}
 
     /** An event. Its memory is released when it is no longer the newest one and has been sent to all connections. */

@@ -67,7 +67,7 @@ record GroupCatalogs(List<GroupCatalog> all) {
                 .orElseThrow(() -> new NotFoundException("The group has no description with this id or number."));
     }
 
-    /** Returns a text that identifies a version. */
+    /** Returns a string that identifies a version. */
     static String tag(DescriptionVersion version) {
         return version.id() + "-" + version.digest();
     }

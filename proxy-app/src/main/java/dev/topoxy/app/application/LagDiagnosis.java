@@ -43,7 +43,7 @@ final class LagDiagnosis {
     /** Minutes for which a lag must be long before that is a problem. */
     private static final int MINUTES_LONG = 5;
 
-    /** A lag that shrinks fast enough to be gone within this time is no problem, in minutes. */
+    /** A lag that shrinks fast enough to be gone within this time is not a problem, in minutes. */
     private static final int CATCH_UP_MINUTES = 30;
 
     /**

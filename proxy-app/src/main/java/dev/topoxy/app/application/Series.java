@@ -35,7 +35,7 @@ public final class Series {
     }
 
     /**
-     * Returns for how many minutes the values have risen. They may stay the same for up to a minute, because slow
+     * Returns how many minutes the values have risen. They may stay the same for up to a minute, because slow
      * clients report the same value several times.
      */
     int growingMinutes() {
@@ -63,7 +63,7 @@ public final class Series {
                 .allMatch(ago -> minute(ago).allMatch(value -> value < last));
     }
 
-    /** Returns for how many minutes all values have matched a condition. Ends at a minute without values. */
+    /** Returns how many minutes all values have matched a condition. Ends at a minute without values. */
     int minutesWith(DoublePredicate condition) {
         int minutes = 0;
         while (minute(minutes).findAny().isPresent() && minute(minutes).allMatch(condition)) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
-/** A command such as {@code topoxy health}: it queries a running proxy or broker, prints the result and ends. */
+/** A command such as {@code topoxy health}: it queries a running proxy or broker, prints the result and exits. */
 public abstract class Command {
     private final String name;
     private final String summary;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.cli;
 
-/** Thrown when a command fails. The message is shown to the user as it is. */
+/** Thrown when a command fails. The message is shown to the user as is. */
 public final class CommandException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.commons.cli.Option;
 
-/** Scripts for shells that complete commands, options and values. */
+/** Shell completion scripts for commands, options and values. */
 public enum Completion {
     BASH {
         @Override

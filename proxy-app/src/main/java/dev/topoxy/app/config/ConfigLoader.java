@@ -19,7 +19,7 @@ public final class ConfigLoader {
     private final boolean checksFiles;
 
     /**
-     * Creates a loader that does not open the files that settings name.
+     * Creates a loader that does not open the files that settings refer to.
      *
      * @param home the directory against which relative paths are resolved
      * @param environment the variables for {@code ${VAR}} in a file
@@ -31,8 +31,8 @@ public final class ConfigLoader {
     /**
      * Creates a loader.
      *
-     * @param checksFiles whether to open key files and to look for the plugin's class. Not needed before a start, which
-     *     does both
+     * @param checksFiles whether to open key files and to look for the plugin's class. Not needed for startup, which
+     *     does both anyway
      */
     public ConfigLoader(Path home, Map<String, String> environment, boolean checksFiles) {
         this.home = home;

@@ -16,7 +16,7 @@ sealed interface ConfigNode {
     /** A single value, after the substitution of environment variables. */
     record Scalar(Origin origin, String text) implements ConfigNode {
 
-        /** Returns the parts that commas separate. */
+        /** Splits the value at commas. */
         Stream<Scalar> parts() {
             return Arrays.stream(text.split(",", -1)).map(part -> new Scalar(origin, part));
         }

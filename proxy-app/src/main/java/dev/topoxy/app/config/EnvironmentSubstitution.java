@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Replaces {@code ${VAR}} and {@code ${VAR:-default}} in values, and {@code $$} with a dollar sign. The YAML is parsed
- * before, so the content of a variable is never interpreted as YAML.
+ * first, so the content of a variable is never interpreted as YAML.
  */
 final class EnvironmentSubstitution {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");

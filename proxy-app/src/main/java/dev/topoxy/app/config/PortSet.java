@@ -42,7 +42,7 @@ record PortSet(String host, BitSet ports) {
         return isLoopback(host) ? "localhost" : host.toLowerCase(Locale.ROOT);
     }
 
-    /** Returns a text such as {@code 127.0.0.1 ports 19092-19153}. */
+    /** Returns a string such as {@code 127.0.0.1 ports 19092-19153}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(host).append(" ports ");

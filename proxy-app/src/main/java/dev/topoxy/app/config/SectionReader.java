@@ -55,7 +55,7 @@ final class SectionReader {
      * Returns the reader for a whole configuration.
      *
      * @param home the directory against which relative paths are resolved
-     * @param checksFiles whether to open files and to load classes that settings name
+     * @param checksFiles whether to open files and to load classes that settings refer to
      */
     static SectionReader of(ConfigNode root, Path home, boolean checksFiles, ConfigErrors errors) {
         return new SectionReader(ProxySection.SECTION, "", root, new Context(home, checksFiles, errors));
@@ -89,7 +89,7 @@ final class SectionReader {
                 .orElseThrow();
     }
 
-    /** Returns the value of a text that is not in the section. Returns empty and reports an error if it is invalid. */
+    /** Parses a string that is not in the section. Returns empty and reports an error if it is invalid. */
     <T> Optional<T> parse(ConfigKey<T> key, String source, String text) {
         return key.type().read(new ConfigNode.Scalar(Origin.of(source), text), path(key.name()), context.errors);
     }
@@ -124,12 +124,12 @@ final class SectionReader {
         return readers;
     }
 
-    /** Returns the path of an existing file that a setting names. Reports an error if it cannot be read. */
+    /** Returns the path of an existing file that a setting refers to. Reports an error if it cannot be read. */
     Optional<Path> file(ConfigKey<Path> key) {
         return get(key).flatMap(file -> readable(key, file));
     }
 
-    /** Returns the paths of existing files that a setting names. Reports an error for each that cannot be read. */
+    /** Returns the paths of existing files that a setting refers to. Reports an error for each that cannot be read. */
     List<Path> files(ConfigKey<List<Path>> key) {
         return get(key).orElse(List.of()).stream()
                 .flatMap(file -> readable(key, file).stream())
@@ -164,7 +164,7 @@ final class SectionReader {
         return context.home.resolve(path);
     }
 
-    /** Returns whether to open files and to load classes that settings name. */
+    /** Returns whether to open files and to load classes that settings refer to. */
     boolean checksFiles() {
         return context.checksFiles;
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Checks and completes {@code plugin.config} for the included stores. */
+/** Checks and completes {@code plugin.config} for the built-in stores. */
 final class StoreConfig {
     /**
      * Kafka clients accept unknown settings. One that differs from a known setting by at most this many letters is an

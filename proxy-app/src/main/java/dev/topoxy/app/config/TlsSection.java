@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
-/** The settings for TLS with clients, with brokers and of the admin server. Their names are those of Kafka. */
+/** The settings for TLS with clients, with brokers and of the admin server. They have the same names as in Kafka. */
 final class TlsSection {
 
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);

@@ -212,8 +212,8 @@ final class TopologySection {
     }
 
     /**
-     * Warns if the kafka store connects to the brokers without TLS. Users often expect that {@code upstream.tls} also
-     * applies to the store. It does not.
+     * Warns if the kafka store connects to the brokers without TLS. Users often expect {@code upstream.tls} to apply to
+     * the store too. It does not.
      */
     static void checkEncryption(SectionReader topology, TopologyDescriptionSettings settings) {
         if (settings.plugin().equals(BuiltInStores.KAFKA)

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
-/** The settings for connections to brokers, including the proxy's login. Settings that Kafka also has use its names. */
+/**
+ * The settings for connections to brokers, including the proxy's login. Settings that also exist in Kafka have the same
+ * names.
+ */
 final class UpstreamSection {
 
     /** The SASL mechanisms that the proxy supports for its login. */

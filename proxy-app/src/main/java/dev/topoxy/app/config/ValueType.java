@@ -39,7 +39,7 @@ interface ValueType<T> {
         }
     }
 
-    /** A YAML list, or a text with values separated by commas. */
+    /** A YAML list, or a comma-separated string. */
     record ListOf<T>(Single<T> element) implements ValueType<List<T>> {
 
         @Override

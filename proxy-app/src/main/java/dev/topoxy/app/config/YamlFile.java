@@ -37,7 +37,7 @@ final class YamlFile {
     }
 
     /**
-     * Reads the document. Adds errors in values, after which the rest can be read.
+     * Reads the document. Collects recoverable errors in values and continues.
      *
      * @param name the name of the file in messages
      * @throws InvalidConfigException if the text is not a YAML document with content

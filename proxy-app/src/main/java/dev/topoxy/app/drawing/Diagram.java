@@ -134,7 +134,7 @@ public final class Diagram {
         return List.copyOf(inOrder);
     }
 
-    /** Returns a text that identifies the content. Equal diagrams have the same digest. */
+    /** Returns a string that identifies the content. Equal diagrams have the same digest. */
     public String digest() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -20,7 +20,7 @@ final class Label {
         return plain.substring(0, head) + "…" + plain.substring(plain.offsetByCodePoints(plain.length(), -TAIL_CHARS));
     }
 
-    /** Estimates the width of a text in the page's font, 13 px and semi-bold. Errs on the large side. */
+    /** Estimates the width of a string in the page's font, 13 px and semi-bold. Errs on the high side. */
     static int width(String text) {
         return (int) Math.ceil(text.codePoints().mapToDouble(Label::width).sum());
     }

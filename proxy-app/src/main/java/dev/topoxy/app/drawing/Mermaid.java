@@ -51,7 +51,7 @@ public final class Mermaid {
         };
     }
 
-    /** Quotes a text. Characters that Mermaid or its HTML output could interpret are written as character codes. */
+    /** Quotes a string. Characters that Mermaid or its HTML output could interpret are written as character codes. */
     private static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         Label.plain(text).codePoints().forEach(c -> {

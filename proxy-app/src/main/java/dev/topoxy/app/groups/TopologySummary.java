@@ -69,7 +69,7 @@ public record TopologySummary(
     }
 
     /**
-     * Returns whether the name of a topic or store contains a text, ignoring case.
+     * Returns whether the name of a topic or store contains a substring, ignoring case.
      *
      * @param part text in lower case
      */

@@ -5,7 +5,7 @@ import dev.topoxy.core.memory.HeapShare;
 import java.util.Optional;
 
 /**
- * Caches summaries of stored descriptions of all clusters. Lists and searches then need not read the descriptions
+ * Caches summaries of stored descriptions of all clusters. Lists and searches then do not have to read the descriptions
  * again. Thread-safe. No method blocks.
  */
 public final class TopologySummaryCache {

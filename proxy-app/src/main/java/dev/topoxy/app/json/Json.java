@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON that is safe to display anywhere. Characters that could be interpreted as markup, as a line end or as a
+ * Writes JSON that is safe to display anywhere. Characters that could be interpreted as markup, as a line break or as a
  * change of text direction are escaped. Unpaired surrogates are preserved.
  */
 public final class Json {
@@ -31,7 +31,7 @@ public final class Json {
             .characterEscapes(new SafeEscapes())
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
             .build()
-            // Do not complete a document that failed half way.
+            // Do not complete a document that failed halfway.
             .disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
 
     private Json() {}
@@ -76,14 +76,14 @@ public final class Json {
         return new Members();
     }
 
-    /** Returns a document on one line, including the line end. */
+    /** Returns a document on one line, including the line break. */
     public static String text(Object value) {
         TextOutput out = TextOutput.unlimited();
         write(value, out);
         return out.toString();
     }
 
-    /** Writes a document on one line, including the line end. */
+    /** Writes a document on one line, including the line break. */
     public static void write(Object value, TextOutput out) {
         try (JsonGenerator json = FACTORY.createGenerator(out.stream())) {
             write(value, json);
@@ -128,7 +128,7 @@ public final class Json {
         json.writeEndArray();
     }
 
-    /** Escapes markup, control characters, line ends and characters that change the direction of text. */
+    /** Escapes markup, control characters, line breaks and characters that change the direction of text. */
     private static final class SafeEscapes extends CharacterEscapes {
 
         private static final long serialVersionUID = 1;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * Configures Logback to log to stdout. Avoids an XML file, because parsing it takes a considerable part of the start
+ * Configures Logback to log to stdout. Avoids an XML file, because parsing it takes a considerable part of the startup
  * time. Registered as a service; {@code -Dlogback.configurationFile} takes precedence.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)

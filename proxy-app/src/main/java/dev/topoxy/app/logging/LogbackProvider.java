@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects SLF4J to Logback without searching the class path for a provider and a configuration, which would take a
- * quarter of the start time. Uses {@link LogbackConfigurator}, or Logback's usual initialization if
+ * quarter of the startup time. Uses {@link LogbackConfigurator}, or Logback's usual initialization if
  * {@code -Dlogback.configurationFile} is set.
  */
 public final class LogbackProvider extends LogbackServiceProvider {

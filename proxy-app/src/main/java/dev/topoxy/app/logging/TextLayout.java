@@ -9,7 +9,7 @@ import dev.topoxy.core.log.LogText;
 /**
  * Formats each event as a line with UTC time, level, class and message. Text from clients cannot forge lines: control
  * characters are escaped, and the lines of a stack trace start with a bar. Does not use Logback's pattern layout,
- * because initializing that takes a tenth of the start time.
+ * because initializing that takes a tenth of the startup time.
  */
 final class TextLayout extends LayoutBase<ILoggingEvent> {
     private static final int LEVEL_WIDTH = 5;

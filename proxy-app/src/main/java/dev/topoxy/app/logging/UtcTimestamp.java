@@ -4,7 +4,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
 /**
- * Formats timestamps like {@code 2026-01-02T03:04:05.678Z}, without the start-up cost of a {@code DateTimeFormatter}.
+ * Formats timestamps like {@code 2026-01-02T03:04:05.678Z}, without the startup cost of a {@code DateTimeFormatter}.
  */
 final class UtcTimestamp {
 

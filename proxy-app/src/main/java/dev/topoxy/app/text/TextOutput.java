@@ -28,17 +28,17 @@ public final class TextOutput {
         this.memory = memory;
     }
 
-    /** Returns an output of any size. */
+    /** Returns an output without a size limit. */
     public static TextOutput unlimited() {
         return new TextOutput(bytes -> {});
     }
 
-    /** Appends a text. Both halves of a surrogate pair must be in the same text. */
+    /** Appends a string. A surrogate pair must not be split across calls. */
     public TextOutput append(String text) {
         return append(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Appends a text that is encoded in UTF-8. */
+    /** Appends text that is encoded in UTF-8. */
     public TextOutput append(byte[] bytes) {
         append(bytes, 0, bytes.length);
         return this;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Creates rewriters for the responses that contain broker addresses. */
 public final class AddressRewriters {
 
-    // Not taken from kafka-clients: a newer library version does not add new formats to the layouts in this package.
+    // Hard-coded, because upgrading kafka-clients does not teach the layouts in this package any new formats.
     private static final Map<ApiKeys, ApiVersionRange> SUPPORTED = Map.of(
             ApiKeys.METADATA, ApiVersionRange.of(0, 13),
             ApiKeys.FIND_COORDINATOR, ApiVersionRange.of(0, 6),

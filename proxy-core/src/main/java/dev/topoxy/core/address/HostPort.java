@@ -49,7 +49,7 @@ public record HostPort(String host, int port) {
         return port == other.port && canonical(host).equals(canonical(other.host));
     }
 
-    // Explicit, like hashCode: Java links a record's generated methods at run time, which slows every start.
+    // Written by hand, like hashCode: Java links a record's generated methods at run time, which slows every start.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HostPort that && port == that.port && host.equals(that.host);

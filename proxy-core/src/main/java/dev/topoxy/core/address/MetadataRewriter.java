@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites the front of a Metadata response: the fields up to the list of brokers and the cluster id. The topics and
- * partitions after them are forwarded without copying. If the first chunk contains the whole front, it is parsed there.
- * Otherwise the front is aggregated first.
+ * Rewrites the front of a Metadata response: the fields up to and including the list of brokers and the cluster id. The
+ * topics and partitions after them are forwarded without copying. If the first chunk contains the whole front, it is
+ * parsed there. Otherwise the front is aggregated first.
  */
 final class MetadataRewriter extends FrameRewriter {
 

@@ -28,7 +28,7 @@ public sealed interface NodePorts {
      */
     boolean allowsUnboundPorts();
 
-    /** Returns an explanation why the setting gives a node no port, or only a shared one, and how to fix it. */
+    /** Explains why the setting gives a node no port, or only a shared one, and how to fix it. */
     String missingPortHint(int nodeId);
 
     /**

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a broker. Writes requests to the broker and matches its responses to them. The client's requests are
- * forwarded as they arrive. Requests of filters and of the proxy's login share the connection. If the client has sent
- * only part of a frame, they wait for the end of that frame. Runs on the connection's event loop.
+ * forwarded as they arrive. Requests from filters and from the proxy's login share the connection. If the client has
+ * sent only part of a frame, they wait for the end of that frame. Runs on the connection's event loop.
  */
 public final class BrokerConnection implements FrameSink {
 
@@ -83,7 +83,7 @@ public final class BrokerConnection implements FrameSink {
         return address;
     }
 
-    /** Expects a response of the broker after all responses that are already pending. */
+    /** Expects a response from the broker after all responses that are already pending. */
     public void expect(ExpectedResponse response) {
         expected.addLast(response);
     }
@@ -114,7 +114,7 @@ public final class BrokerConnection implements FrameSink {
         return send(message, version, clientId, memory, withinFrame || reservation != null);
     }
 
-    /** Sends a request of the proxy's login. Nothing else may use the connection, see {@link #reserve}. */
+    /** Sends a request that is part of the proxy's login. Nothing else may use the connection, see {@link #reserve}. */
     CompletableFuture<ApiMessage> sendLogin(ApiMessage message, short version) {
         return send(message, version, "topoxy", bytes -> bytes <= MAX_LOGIN_RESPONSE_BYTES, false);
     }
@@ -160,7 +160,7 @@ public final class BrokerConnection implements FrameSink {
     }
 
     /**
-     * Reserves the connection for a login. Requests of filters wait until {@link #endReservation}. The caller holds
+     * Reserves the connection for a login. Requests from filters wait until {@link #endReservation}. The caller holds
      * back the client's requests, except for a frame that has been sent in part.
      *
      * @return a future that completes when the broker has responded to all earlier requests
@@ -263,7 +263,7 @@ public final class BrokerConnection implements FrameSink {
         }
     }
 
-    /** A request of a filter or of the proxy's login. Its response is aggregated and decoded. */
+    /** A request from a filter or from the proxy's login. Its response is aggregated and decoded. */
     private final class ProxyRequest implements ExpectedResponse {
 
         private final ApiKeys api;

@@ -61,7 +61,7 @@ public final class BrokerConnector {
     }
 
     /**
-     * Repeats the proxy's login before the broker closes the connection (KIP-368). The caller holds back the client's
+     * Re-authenticates the proxy before the broker closes the connection (KIP-368). The caller holds back the client's
      * requests until the login is complete. If it fails, the connection can no longer be used.
      */
     public CompletableFuture<Void> logInAgain(BrokerConnection broker) {

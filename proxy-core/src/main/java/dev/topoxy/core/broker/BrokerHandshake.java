@@ -158,7 +158,7 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
         return "TLS handshake failed: " + message + hint;
     }
 
-    /** Notices that the broker has stopped sending. The TLS handler ignores this event. */
+    /** Detects that the broker has stopped sending. The TLS handler ignores this event. */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {

@@ -20,7 +20,7 @@ interface Credentials extends AutoCloseable {
         return client.evaluateChallenge(challenge);
     }
 
-    /** Creates a client of this runtime for the mechanism. */
+    /** Creates the JDK's SASL client for the mechanism. */
     default SaslClient newClient(String host, CallbackHandler callbacks) throws SaslException {
         SaslClient client = Sasl.createSaslClient(new String[] {mechanism()}, null, "kafka", host, Map.of(), callbacks);
         if (client == null) {

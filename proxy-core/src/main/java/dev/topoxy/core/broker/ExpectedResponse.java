@@ -2,7 +2,7 @@ package dev.topoxy.core.broker;
 
 import dev.topoxy.core.wire.FrameSink;
 
-/** A pending response of the broker. A broker responds to the requests of a connection in order. */
+/** A pending response from the broker. A broker responds to the requests of a connection in order. */
 public interface ExpectedResponse {
 
     short apiKey();
@@ -10,7 +10,7 @@ public interface ExpectedResponse {
     int correlationId();
 
     /**
-     * Returns the sink for a response that has just started.
+     * Returns the sink for a response whose header has just arrived.
      *
      * @param frameBytes value of the size field
      */

@@ -105,7 +105,7 @@ public final class Login implements AutoCloseable {
         }
     }
 
-    /** A login on one connection: a handshake, and an exchange of tokens that ends when both sides are satisfied. */
+    /** A login on one connection: a handshake, and then an exchange of tokens. */
     private final class SaslExchange {
 
         private final BrokerConnection broker;
@@ -191,7 +191,7 @@ public final class Login implements AutoCloseable {
                             () -> {
                                 try {
                                     if (!broker.channel().isActive()) {
-                                        // The login has timed out, and others wait for this thread.
+                                        // The login has timed out, and other logins are waiting for this thread.
                                         throw new ClosedChannelException();
                                     }
                                     return work.run();

@@ -26,7 +26,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
-/** A token. Kafka's client code fetches it, and refreshes it before it expires. */
+/** An OAuth token. Kafka's client code fetches it, and refreshes it before it expires. */
 final class TokenCredentials implements Credentials {
 
     private static final String DEFAULT_MODULE = OAuthBearerLoginModule.class.getName() + " required;";

@@ -8,7 +8,7 @@ public enum PauseReason {
     OWN_SIDE_FULL,
     /** No requests are accepted, because a filter or a login must finish first, or the session is about to end. */
     REQUESTS_HELD,
-    /** Too many responses wait for an earlier response. */
+    /** Too many responses are waiting for an earlier response. */
     RESPONSES_HELD,
     /** The maximum number of requests is in flight. */
     REQUESTS_IN_FLIGHT,

@@ -26,8 +26,9 @@ public final class FileChanges {
     }
 
     /**
-     * Returns whether the files should be read again. A file may still be written, and related files are rarely written
-     * at the same instant. A change is therefore only reported once two calls in a row have found the same state.
+     * Returns whether the files should be read again. A write may still be in progress, and related files are rarely
+     * written at the same instant. A change is therefore only reported once two calls in a row have found the same
+     * state.
      */
     public boolean detect() {
         List<Object> state = state();

@@ -20,8 +20,8 @@ public interface Call {
     AuthorizableRequestContext context();
 
     /**
-     * Sends a request to the broker over the client's broker connection, so that the client's permissions apply. Later
-     * requests of the client wait until the response has arrived.
+     * Sends a request to the broker over the client's broker connection, so that the client's permissions apply. The
+     * client's later requests wait until the response has arrived.
      *
      * @param request a request of any API
      * @param version a version that the broker supports, see {@link ClientConnection#brokerApis()}
@@ -32,7 +32,7 @@ public interface Call {
     <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage request, short version);
 
     /**
-     * Sends a request about several groups, to whose response the filter will add data. Otherwise like
+     * Sends a request about several groups when the filter is going to add data to the response. Otherwise like
      * {@link #sendToBroker}.
      *
      * @return the response; fails with {@link org.apache.kafka.common.errors.CoordinatorLoadInProgressException} if it

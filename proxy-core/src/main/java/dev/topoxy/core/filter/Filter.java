@@ -35,7 +35,7 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
     }
 
     /**
-     * Returns whether the broker serves this API without help. Requests are then relayed without being decoded, as if
+     * Returns whether the broker serves this API natively. Requests are then relayed without being decoded, as if
      * there were no filter.
      *
      * @param broker as in {@link #offer}

@@ -62,7 +62,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     /** Much more than any client sends, and the maximum size of one TLS record. */
     private static final int MAX_CLIENT_HELLO_BYTES = 16 * 1024;
 
-    /** Maximum size of the TLV fields in a PROXY header. 4 KiB are enough for the names in any certificate. */
+    /** Maximum size of the TLV fields in a PROXY header. 4 KiB is enough for the names in any certificate. */
     private static final int MAX_TLV_BYTES = 4096;
 
     private enum Step {
@@ -167,7 +167,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
 
     /**
      * Reads the host name (SNI) from the client's first TLS message, and installs the {@link SslHandler} for it.
-     * Neither handler has a timeout, because that of the whole handshake applies.
+     * Neither handler has a timeout, because the overall handshake timeout applies.
      */
     private final class TlsSelector extends AbstractSniHandler<SslContext> {
 

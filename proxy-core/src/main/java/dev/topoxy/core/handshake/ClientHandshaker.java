@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Performs the handshakes with one cluster's clients. A handshake reads the PROXY header, if one is allowed, and
+ * Performs handshakes with one cluster's clients. A handshake reads the PROXY header, if one is allowed, and
  * completes the TLS handshake. If it fails or times out, the connection is closed and one line is logged. No connection
  * to a broker is opened before the handshake is complete. Thread-safe.
  *

@@ -14,7 +14,7 @@ final class SaslUsername {
 
     private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
-    /** A string or a punctuation mark. The string may lack its end, so that no character is scanned repeatedly. */
+    /** A string or a punctuation mark. The string may be unterminated, so that no character is scanned repeatedly. */
     private static final Pattern JSON_TOKEN =
             Pattern.compile("\"((?:[^\"\\\\]++|\\\\.){0,1024}+)(\"?)|[{}\\[\\]:,]", Pattern.DOTALL);
 

@@ -104,7 +104,7 @@ public final class AggregationBudget {
             }
         }
 
-        /** Returns whether other connections wait while this one holds memory that they could use. */
+        /** Returns whether other connections are waiting while this one holds memory that they could use. */
         public boolean isBlockingOthers() {
             synchronized (AggregationBudget.this) {
                 return held > 0 && !waiting.isEmpty() && !waiting.contains(this);

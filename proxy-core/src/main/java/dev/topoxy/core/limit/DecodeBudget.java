@@ -46,7 +46,10 @@ public final class DecodeBudget {
     /** Divisor of the budget for the part that is reserved for small requests. */
     private static final int RESERVED_PART = 8;
 
-    /** Divisor of the budget for the limit of one connection, and of all clients together that are not accepted yet. */
+    /**
+     * Divisor of the budget for the limit of one connection, and for the combined limit of all clients that are not
+     * accepted yet.
+     */
     private static final int LIMITED_PART = 4;
 
     private final HeapShare share;
@@ -70,7 +73,7 @@ public final class DecodeBudget {
     }
 
     /**
-     * Returns an upper estimate of the heap that a frame uses when decoded. Counts every small byte as the length of a
+     * Returns an upper bound for the heap that a frame uses when decoded. Counts every small byte as the length of a
      * short string or array.
      */
     public static long cost(ByteBuf frame) {

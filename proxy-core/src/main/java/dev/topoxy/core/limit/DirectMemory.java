@@ -15,7 +15,7 @@ public final class DirectMemory {
     /** Fraction in use above which memory must be freed. The rest serves clients that read their responses promptly. */
     private static final double LOW = 0.75;
 
-    /** Fraction in use after memory was freed. */
+    /** Fraction in use that freeing memory aims for. */
     private static final double ENOUGH = 0.625;
 
     private static final int CHECK_DELAY_MS = 10;

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs equal messages once per interval. The next message reports how many were suppressed. The total number of
+ * Logs identical messages once per interval. The next message reports how many were suppressed. The total number of
  * messages per interval is also limited. Thread-safe.
  */
 public final class RateLimitedLog {

@@ -2,7 +2,7 @@ package dev.topoxy.core.memory;
 
 /**
  * The owners of heap shares. Together, the shares leave room for the program, the bookkeeping of its buffers, and
- * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of them.
+ * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of that.
  */
 public enum HeapOwner {
     /** Decoded requests to which a filter has not yet responded. The layout of a drawing borrows from it. */

@@ -12,7 +12,7 @@ public final class HeapReservation implements AutoCloseable {
         this.share = share;
     }
 
-    /** From now on, leaves a part of the share free for other reservations. The part is given as its divisor. */
+    /** Keeps {@code 1 / divisor} of the share free for other reservations from now on. */
     public void setHeadroom(int divisor) {
         rest = share.capacity() / divisor;
     }

@@ -20,7 +20,7 @@ public final class HeapShareFullException extends RuntimeException {
         this.capacity = capacity;
     }
 
-    /** Returns whether the task needs more than the whole share. It then cannot succeed later either. */
+    /** Returns whether the task needs more than the whole share. If so, a retry cannot succeed. */
     public boolean isPermanent() {
         return needed > capacity;
     }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Shortens the startup. Loads the classes that every proxy needs, more than a thousand, on a background thread. Start
+ * Speeds up startup. Loads the classes that every proxy needs, more than a thousand, on a background thread. Start
  * it early, for instance before the configuration is read.
  *
  * <p>Other classes contribute too: {@link ErrorCodes} avoids loading {@link Errors} before the first response, and the
@@ -31,7 +31,7 @@ public final class ClassPreloader {
 
     /** Starts the preloading. Has no effect if it has already started. */
     public static void start() {
-        // The call initialises the class, and the static initialiser starts the thread.
+        // The call initializes the class, and the static initializer starts the thread.
     }
 
     private static void load() {
@@ -69,7 +69,7 @@ public final class ClassPreloader {
     }
 
     /**
-     * Returns the transport. Blocks until its classes are loaded, because two threads that initialise Netty's classes
+     * Returns the transport. Blocks until its classes are loaded, because two threads that initialize Netty's classes
      * at the same time can deadlock.
      */
     static Transport transport() {

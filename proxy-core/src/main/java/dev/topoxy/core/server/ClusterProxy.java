@@ -104,7 +104,7 @@ final class ClusterProxy {
                 .forEach(other -> other.listeners.close());
     }
 
-    /** Binds the ports again that {@link #closeConflicting} of another cluster has closed. */
+    /** Rebinds the ports that {@link #closeConflicting} of another cluster has closed. */
     void reopen(ServerBootstrap template) {
         try {
             bind(template, List.of());

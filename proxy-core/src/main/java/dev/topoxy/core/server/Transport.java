@@ -78,7 +78,9 @@ enum Transport {
     private static final int MIN_READ_BYTES = 512;
     private static final int FIRST_READ_BYTES = 2048;
 
-    /** Large reads save CPU time, most of all before the code is compiled. Each slow reader keeps up to four. */
+    /**
+     * Large reads save CPU time, especially before the JIT has compiled the code. Each slow reader keeps up to four.
+     */
     private static final int MAX_READ_BYTES = 128 * 1024;
 
     private static final int READS_PER_EVENT = 2;

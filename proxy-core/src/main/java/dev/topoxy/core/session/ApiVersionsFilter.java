@@ -59,8 +59,8 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     }
 
     /**
-     * Returns the response to a request whose version is too new for the proxy. It is the same as that of an equally
-     * old broker, and the client retries with a supported version. Source: KIP-35, KIP-511.
+     * Returns the response to a request whose version is too new for the proxy. It matches what a broker of the same
+     * age would send, and the client retries with a supported version. Source: KIP-35, KIP-511.
      */
     static ApiVersionsResponseData unsupportedVersion() {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(ErrorCodes.UNSUPPORTED_VERSION);

@@ -58,7 +58,7 @@ final class EarlyInputBuffer extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Limits the time to connect to the broker. Most clients that close their side have left. A client that has only
+     * Limits the time to connect to the broker. Most clients that close their side are gone. A client that has only
      * sent its last request still gets the response if the broker accepts soon.
      */
     private void limitConnecting(ChannelHandlerContext ctx) {

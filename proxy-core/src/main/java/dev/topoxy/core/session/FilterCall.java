@@ -61,7 +61,7 @@ final class FilterCall implements Call {
     }
 
     /**
-     * Decodes the request and passes it to the filter. Exceptions of the filter become failed futures.
+     * Decodes the request and passes it to the filter. Exceptions from the filter become failed futures.
      *
      * @param body a buffer whose reader index is after the header; the caller keeps ownership
      * @throws MalformedFrameException if the request cannot be decoded
@@ -97,7 +97,7 @@ final class FilterCall implements Call {
      * Encodes the filter's response, or the API's error response if the filter failed.
      *
      * @throws OutOfMemoryError if the filter or the response needs more memory than there is; the connection must then
-     *     be closed, because clients repeat a request after a disconnect, but not after an unknown server error
+     *     be closed, because clients retry a request after a disconnect, but not after an unknown server error
      */
     ByteBuf responseFrame(@Nullable ApiMessage response, @Nullable Throwable failure) {
         if (failure != null) {

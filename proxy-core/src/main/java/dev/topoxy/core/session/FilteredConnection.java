@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client connection as its filters see it, and the filters themselves. Information about the broker is taken from the
- * responses to the client's requests. If the client has not requested it, the proxy requests it when needed. Runs on
+ * responses to the client's requests. If the client has not asked for it, the proxy fetches it on demand. Runs on
  * the connection's event loop.
  */
 final class FilteredConnection implements ClientConnection {
 
-    /** The name that the Java library of Kafka reports, in all versions. */
+    /** The name that Kafka's Java client reports, in all versions. */
     private static final String JAVA_CLIENT = "apache-kafka-java";
 
     private final Relay relay;
@@ -217,7 +217,7 @@ final class FilteredConnection implements ClientConnection {
         });
     }
 
-    /** Sends a request whose response has a size that no client controls. */
+    /** Sends a request whose response size no client can influence. */
     private CompletableFuture<ApiMessage> send(ApiMessage request, short version) {
         return relay.send(request, version, "", frameBytes -> true);
     }

@@ -36,7 +36,7 @@ class PendingRequest {
         complete = true;
     }
 
-    /** Marks the request as one that no filter will respond to. The connection has to end then. */
+    /** Marks the request as one that no filter will respond to. The connection must then be closed. */
     void markWithoutResponse() {
         unanswerable = true;
     }

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an action each time that a value has not changed for the time limit. The action runs one to two limits after the
- * last change. Runs on the event loop.
+ * Runs an action whenever a value stays unchanged for too long: between one and two times the limit after its last
+ * change. Runs on the event loop.
  */
 final class ProgressTimeout {
 

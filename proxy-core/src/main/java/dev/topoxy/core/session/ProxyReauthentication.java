@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats the proxy's login on a connection before the broker closes it (KIP-368). The client's requests wait during
+ * Re-authenticates the proxy on a connection before the broker closes it (KIP-368). The client's requests wait during
  * the login, but the client notices nothing else. Runs on the connection's event loop.
  */
 final class ProxyReauthentication {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Supports clients that log in with SaslHandshake version 0. They send and expect tokens without a Kafka header
- * (KIP-43). While such a login lasts, a handler translates each token to a SaslAuthenticate request, and each response
+ * (KIP-43). During such a login, a handler translates each token to a SaslAuthenticate request, and each response
  * back to a token:
  *
  * <pre>
@@ -100,7 +100,7 @@ final class RawSaslTokens implements SaslObserver.RawTokens {
             ByteBuf response = (ByteBuf) message;
             response.skipBytes(Integer.BYTES + Integer.BYTES);
             if (response.readShort() != 0) {
-                // The format has no errors. Brokers close the connection, too.
+                // The format cannot express errors. Brokers close the connection, too.
                 response.release();
                 ctx.close();
                 return;

@@ -151,13 +151,13 @@ final class Relay {
     }
 
     /**
-     * Sends a filter's request to the broker. Later requests of the client wait for the response.
+     * Sends a filter's request to the broker. The client's later requests wait for the response.
      *
      * @param memory as in {@link BrokerConnection#send}
      */
     CompletableFuture<ApiMessage> send(ApiMessage message, short version, String clientId, IntPredicate memory) {
         if (session.isClosed()) {
-            // The filter cannot respond to the client then, and the responses behind it cannot be sent either.
+            // In that case the filter cannot respond to the client, and the responses behind it cannot be sent either.
             responses.release();
             endClient();
             return CompletableFuture.failedFuture(new DisconnectException("The connection has ended."));
@@ -296,7 +296,7 @@ final class Relay {
         }
     }
 
-    /** Drops all responses, including the errors with which filters respond because they have lost the broker. */
+    /** Drops all responses, including the errors that filters return because they have lost the broker. */
     void release() {
         closing = null;
         responses.release();
@@ -394,7 +394,7 @@ final class Relay {
             if (brokerFailure != null) {
                 session.close(brokerFailure);
             } else {
-                // A broker closes its side after the client has done so. The client is the cause then.
+                // A broker closes its side after the client has done so. In that case, the client is the cause.
                 session.close(
                         clientEnded
                                 ? CLIENT_CLOSED

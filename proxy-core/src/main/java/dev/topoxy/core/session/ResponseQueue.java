@@ -84,7 +84,7 @@ final class ResponseQueue {
         return first != null && first.awaitsFilter();
     }
 
-    /** Returns whether the connection has ended. Responses are dropped then. */
+    /** Returns whether the connection has ended. If so, responses are dropped. */
     boolean isReleased() {
         return ended;
     }

@@ -289,7 +289,7 @@ public final class Session {
         }
     }
 
-    /** Ends the session if it makes no progress. A peer that still sends or receives bytes is not cut off. */
+    /** Ends the session if it makes no progress. A peer that is still sending or receiving bytes is not cut off. */
     private void limitClosing(CloseReason reason) {
         if (!draining) {
             closeTimeout.start(this::progress, () -> {

@@ -33,7 +33,7 @@ public record SessionSettings(
         BrokerConnector connector,
         RelayListener listener) {
 
-    /** Returns these settings with other limits. */
+    /** Returns these settings with different limits. */
     public SessionSettings withLimits(ClientLimits changed) {
         return new SessionSettings(
                 clusterName,

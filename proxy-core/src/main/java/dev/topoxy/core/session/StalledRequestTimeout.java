@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects clients that stop sending in the middle of a request. While others wait for memory, also detects clients
- * whose incomplete request holds some of it but hardly grows. Time does not count while reading is paused, unless the
+ * whose incomplete request holds some of it but barely grows. Time does not count while reading is paused, unless the
  * client does not read its responses. The timer only runs while a request is incomplete. Runs on the connection's event
  * loop.
  */

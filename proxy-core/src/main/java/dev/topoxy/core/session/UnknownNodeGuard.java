@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Prevents a bootstrap server from serving requests that are meant for a certain node. While a node's address is
+ * Prevents a bootstrap server from serving requests that are meant for a specific node. While a node's address is
  * unknown, its clients are connected to a bootstrap server. Runs on the connection's event loop.
  */
 final class UnknownNodeGuard {
@@ -36,7 +36,7 @@ final class UnknownNodeGuard {
 
     /**
      * Returns whether the connected broker may serve a request. If not, the request must be dropped. The first time,
-     * this method also looks up the node's address and ends the session. The client then reconnects and repeats the
+     * this method also looks up the node's address and ends the session. The client then reconnects and retries the
      * request, which no broker has received. Only records with {@code acks=0} are lost, as with any closed connection.
      */
     boolean allows(short apiKey, FilteredConnection connection) {

@@ -38,7 +38,7 @@ public record ApiVersionRange(short min, short max) {
         return low <= high ? Optional.of(new ApiVersionRange(low, high)) : Optional.empty();
     }
 
-    /** Explicit, like {@link #hashCode}: generating a record's methods at run time delays the first client. */
+    /** Written by hand, like {@link #hashCode}: generating a record's methods at run time delays the first client. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ApiVersionRange range && min == range.min && max == range.max;

@@ -2,7 +2,7 @@ package dev.topoxy.core.wire;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** Error codes for the first response after a start. Loading {@link Errors} would take a tenth of the start time. */
+/** Error codes for the first response after startup. Loading {@link Errors} would take a tenth of the startup time. */
 public final class ErrorCodes {
 
     public static final short NONE = 0;

@@ -111,7 +111,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         return sink != null || partialHeader != null;
     }
 
-    /** Returns the number of bytes that the current frame still lacks. */
+    /** Returns the number of bytes left in the current frame. */
     public int missingBytes() {
         return frameRemaining;
     }

@@ -43,7 +43,7 @@ public final class GroupQueries {
 
     private static final int JOIN_GROUP_VERSION = 9;
 
-    /** The default of consumers, which brokers have to accept. */
+    /** The consumer default, which brokers have to accept. */
     private static final int SESSION_TIMEOUT_MS = 45_000;
 
     /** Limits the heap for a request for offsets to about 200 KB. */
@@ -93,7 +93,7 @@ public final class GroupQueries {
         Supplier<CompletableFuture<GroupState>> streams = () -> streamsState(call, groupId);
         return streams.get()
                 .thenCompose(state -> ifNotFound(state, () -> classicState(call, groupId)))
-                // A join between both requests turns a classic group into a streams group.
+                // A join between the two requests turns a classic group into a streams group.
                 .thenCompose(state -> ifNotFound(state, streams));
     }
 
@@ -123,7 +123,7 @@ public final class GroupQueries {
         return classicState(call, groupId).thenApply(state -> state == GroupState.EMPTY);
     }
 
-    /** Describes the group with DescribeGroups, which also supports groups that no longer are streams groups. */
+    /** Describes the group with DescribeGroups, which also supports groups that are no longer streams groups. */
     private static CompletableFuture<DescribeGroupsResponseData.DescribedGroup> describeGroup(
             Call call, String groupId, boolean includeAuthorizedOperations) {
         DescribeGroupsRequestData request = new DescribeGroupsRequestData()
@@ -168,8 +168,8 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns the numbers of partitions of topics. The number is 0 if a topic does not exist. Topics that the client may
-     * not describe are missing.
+     * Returns the partition counts of topics. The count is 0 if a topic does not exist. Topics that the client may not
+     * describe are omitted.
      */
     public static CompletableFuture<Map<String, Integer>> partitions(Call call, Set<String> topics) {
         return describeTopics(call, topics).thenApply(described -> {
@@ -185,10 +185,10 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns whether topics are empty, as far as the broker of this connection has replicas of their partitions. Other
-     * topics are missing, and so are those that exceed a total of {@value #MAX_OFFSETS} partitions.
+     * Returns whether each topic is empty, provided that this connection's broker has replicas of its partitions. Other
+     * topics are omitted, and so are those that exceed a total of {@value #MAX_OFFSETS} partitions.
      *
-     * @param topics the numbers of partitions of the topics
+     * @param topics the partition counts of the topics
      */
     public static CompletableFuture<Map<String, Boolean>> areEmpty(Call call, Map<String, Integer> topics) {
         Map<String, Integer> checked = new HashMap<>();

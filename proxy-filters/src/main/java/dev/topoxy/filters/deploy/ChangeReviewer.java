@@ -40,7 +40,7 @@ final class ChangeReviewer {
     /** The estimated heap of a loaded description and its comparison. Few need more. */
     private static final int COMPARISON_BYTES = 2 << 20;
 
-    /** The heap of a comparison, as a multiple of that of both descriptions. */
+    /** The heap that a comparison needs, as a multiple of the size of both descriptions. */
     private static final int COPIES = 2;
 
     private final TopologyDescriptionService service;

@@ -41,13 +41,13 @@ public final class ChangedTopologyHandler {
     private static final String REJECTION = "Topology updates are not supported yet.";
 
     /**
-     * The epoch of a member that waits. It is higher than all epochs of a group. If the response to an accepted join is
+     * The epoch of a waiting member. It is higher than all epochs of a group. If the response to an accepted join is
      * lost, the broker therefore requires the client to join again. With an epoch that the group can reach, the client
      * could remain a member without ever getting tasks.
      */
     static final int WAITING_EPOCH = Integer.MAX_VALUE;
 
-    /** Shorter than by default, so that the new version starts soon after the old one has stopped. */
+    /** Shorter than the default, so that the new version starts soon after the old one has stopped. */
     private static final int HEARTBEAT_INTERVAL_MS = 2_000;
 
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
@@ -142,9 +142,9 @@ public final class ChangedTopologyHandler {
     }
 
     /**
-     * Handles a later heartbeat of a client that waits.
+     * Handles a later heartbeat from a waiting client.
      *
-     * @return empty if the client does not wait; the heartbeat must then be sent to the broker
+     * @return empty if the client is not waiting; the heartbeat must then be sent to the broker
      */
     public Optional<CompletableFuture<Result>> heartbeat(StreamsGroupHeartbeatRequestData request, Exchange exchange) {
         if (request.memberEpoch() == 0) {
@@ -247,7 +247,7 @@ public final class ChangedTopologyHandler {
             }
             Errors error = Errors.forCode(response.errorCode());
             if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
-                // Clients retry a join without a pause in this case.
+                // Clients retry a join immediately in this case.
                 return Optional.of(waiting(member, false));
             }
             if (error == Errors.NONE) {
@@ -328,7 +328,7 @@ public final class ChangedTopologyHandler {
                 .thenCombine(
                         call.connection().clusterId(), (group, clusterId) -> isReplaceable(version, group, clusterId))
                 .exceptionally(failure -> {
-                    // An error response would stop the client, or make it join again without a pause.
+                    // An error response would stop the client, or make it rejoin immediately.
                     warnings.warn(
                             version.groupId(),
                             "Cannot check whether the running version of application {} has stopped. Its new version"
@@ -339,7 +339,7 @@ public final class ChangedTopologyHandler {
                 });
     }
 
-    /** Returns whether the group has no members, and still the topology that the new version was compared with. */
+    /** Returns whether the group has no members, and still has the topology that the new version was compared with. */
     private boolean isReplaceable(NewVersion version, DescribedGroup group, String clusterId) {
         Errors error = Errors.forCode(group.errorCode());
         // If the client may not describe the group, the broker checks that it is empty.

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A new version of an application, with a changed topology, that waits to replace the running version or has failed to.
- * Ids and texts may contain names from clients. Texts are escaped, ids are not.
+ * A new version of an application, with a changed topology, that is waiting to replace the running version or has
+ * failed to. Ids and messages may contain names from clients. Messages are escaped, ids are not.
  *
  * @param groupId the group, which is also the application id
  * @param since the time at which the first member of the new version joined
  * @param deadline the time until which the new version waits
  * @param oldMembers ids of members of the running version, at most {@link #MAX_OLD_MEMBERS}; empty if there are none
  *     left or if the clients may not describe the group
- * @param newMembers members of the new version that wait; usually empty if it has failed
+ * @param newMembers waiting members of the new version; usually empty if it has failed
  * @param allowed whether the change may be deployed; empty until both versions have been compared
  * @param reason why the deployment failed; empty while it waits
  * @param consequences the consequences of the change, the most serious first; empty until both versions have been
  *     compared
- * @param description the description of the new version; its id is {@link org.apache.kafka.common.Uuid#ZERO_UUID}. Empty
- *     if it cannot be compared with that of the running version, or is too large to keep.
+ * @param description the description of the new version; its id is {@link org.apache.kafka.common.Uuid#ZERO_UUID}.
+ *     Empty if it cannot be compared with that of the running version, or is too large to keep.
  */
 public record Deployment(
         String groupId,
@@ -49,7 +49,7 @@ public record Deployment(
     }
 
     /**
-     * A member that waits. Its client is running, but has no tasks.
+     * A waiting member. Its client is running, but has no tasks.
      *
      * @param processId the id of its instance, which all stream threads of the instance share
      * @param since the time at which it joined

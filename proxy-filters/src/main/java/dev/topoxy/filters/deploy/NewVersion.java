@@ -33,7 +33,7 @@ final class NewVersion {
     /** The time after which the versions are compared without the description. */
     private static final long DESCRIPTION_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** Limits the requests to the broker if many members wait. */
+    /** Limits the requests to the broker if many members are waiting. */
     private static final long ATTEMPT_NANOS = Duration.ofMillis(500).toNanos();
 
     /** The time for members of the running version to join again after an interruption. */
@@ -139,7 +139,7 @@ final class NewVersion {
         members.remove(member.details().memberId(), member);
     }
 
-    /** Returns whether members wait with this version. Removes those that are gone. */
+    /** Returns whether members are waiting with this version. Removes those that are gone. */
     synchronized boolean hasMembers(long now) {
         members.values().removeIf(member -> isGone(member, now));
         return !members.isEmpty();

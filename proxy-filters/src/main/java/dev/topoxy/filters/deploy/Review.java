@@ -23,7 +23,7 @@ record Review(
     /** Most descriptions need less than a tenth. */
     private static final int MAX_DESCRIPTION_BYTES = 64 << 10;
 
-    /** Further ones are dropped, so that a review cannot evict the state of other groups. */
+    /** Any more are dropped, so that a review cannot evict the state of other groups. */
     private static final int MAX_CONSEQUENCES = 100;
 
     Review {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  */
 public final class RollingDeployments {
 
-    /** Longer than Kubernetes waits before it restarts a container that fails again and again. */
+    /** Longer than Kubernetes waits before it restarts a container in a crash loop. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
     /** A join request may use at most the heap share divided by this number. */
@@ -65,7 +65,9 @@ public final class RollingDeployments {
                 + versions.stream().mapToLong(NewVersion::bytes).sum();
     }
 
-    /** Returns the deployment of a group, if one is in progress or has failed. Of several, returns the latest. */
+    /**
+     * Returns the deployment of a group, if one is in progress or has failed. If there are several, returns the latest.
+     */
     public Optional<Deployment> find(String groupId) {
         return Optional.ofNullable(groups.get(groupId)).flatMap(this::view);
     }
@@ -97,7 +99,7 @@ public final class RollingDeployments {
         return expired.sum();
     }
 
-    /** Returns whether this member waits with a changed topology. */
+    /** Returns whether this member is waiting with a changed topology. */
     public boolean isWaiting(String groupId, String memberId) {
         return member(groupId, memberId).isPresent();
     }
@@ -127,7 +129,7 @@ public final class RollingDeployments {
                         .flatMap(version -> version.member(memberId, now).stream())
                         .findFirst();
         if (member.isPresent()) {
-            // Heartbeats of other members must not keep a deployment that is over.
+            // Heartbeats of other members must not keep a finished deployment alive.
             groups.use(groupId);
         }
         return member;

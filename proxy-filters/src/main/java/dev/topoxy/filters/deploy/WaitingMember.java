@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * A member that waits with a changed topology. Keeps its join request, because the client only sends it once.
+ * A member that is waiting with a changed topology. Keeps its join request, because the client only sends it once.
  * Thread-safe.
  */
 final class WaitingMember {
@@ -86,7 +86,7 @@ final class WaitingMember {
         return isFirst;
     }
 
-    /** Returns whether the client must be notified now that it waits. */
+    /** Returns whether the client is due for a notification that it is waiting. */
     synchronized boolean startNotification(long now) {
         if (NewVersion.isWithin(NOTIFICATION_NANOS, notifiedAt, now)) {
             return false;

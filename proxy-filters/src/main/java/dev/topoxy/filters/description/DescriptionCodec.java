@@ -21,7 +21,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 
-/** Converts the descriptions in protocol messages to the records that plugins use, and these to messages. */
+/** Converts the descriptions in protocol messages to the records that plugins use, and back. */
 public final class DescriptionCodec {
 
     static final byte SOURCE = 1;

@@ -38,7 +38,7 @@ public final class Digest {
         return this;
     }
 
-    /** Adds texts whose order and duplicates do not matter. */
+    /** Adds a set of strings, ignoring order and duplicates. */
     public Digest addDistinct(Collection<String> texts) {
         TreeSet<String> distinct = new TreeSet<>(texts);
         add(distinct.size());

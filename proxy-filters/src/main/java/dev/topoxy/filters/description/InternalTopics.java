@@ -51,8 +51,8 @@ public final class InternalTopics {
     }
 
     /**
-     * Returns the name of a store's changelog topic. An id that is too long for any topic is cut off, because a client
-     * could otherwise make the proxy copy 32 KB for each of thousands of stores.
+     * Returns the name of a store's changelog topic. An id that is too long for any topic is truncated, because a
+     * client could otherwise make the proxy copy 32 KB for each of thousands of stores.
      */
     public static String changelog(String applicationId, String store) {
         String prefix = applicationId.substring(0, Math.min(applicationId.length(), MAX_TOPIC_CHARS));

@@ -29,13 +29,13 @@ final class Comparison {
     private final TopologyGraph after;
     private final NodeMatcher nodes;
 
-    /** New names by old names. */
+    /** Maps old names to new names. */
     private final Map<String, String> stores;
 
-    /** New names by old names. */
+    /** Maps old names to new names. */
     private final Map<String, String> internalTopics;
 
-    /** New subtopology indexes by old ones. */
+    /** Maps old subtopology indexes to new ones. */
     private final Map<Integer, Integer> subtopologies;
 
     Comparison(String applicationId, TopologyGraph before, TopologyGraph after) {

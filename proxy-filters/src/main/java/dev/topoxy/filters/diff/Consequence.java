@@ -52,7 +52,7 @@ public record Consequence(Severity severity, String title, String text) {
         return severity.label + title + ". " + text;
     }
 
-    /** Returns a name as it is if it could be the name of a topic, and otherwise escaped and in quotes. */
+    /** Returns a name unchanged if it could be the name of a topic, and otherwise escaped and in quotes. */
     static String name(String name) {
         return PLAIN_NAME.matcher(name).matches() ? name : LogText.quoted(name);
     }

@@ -31,7 +31,7 @@ final class ConsequenceFinder {
     private final List<Consequence> consequences = new ArrayList<>();
 
     /**
-     * @param matchedStores names of stores after the change, by their names before it
+     * @param matchedStores map from old store names to new ones
      */
     ConsequenceFinder(
             String applicationId,

@@ -27,7 +27,7 @@ final class InternalTopicComparison {
     private final InternalTopicSettings topics;
     private final List<Consequence> consequences = new ArrayList<>();
 
-    /** Topics by settings that have no effect on them. */
+    /** For each setting, the topics on which it has no effect. */
     private final Map<String, List<String>> ignored = new TreeMap<>();
 
     InternalTopicComparison(InternalTopicSettings topics) {

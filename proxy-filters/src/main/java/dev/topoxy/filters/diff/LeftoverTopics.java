@@ -16,10 +16,10 @@ public final class LeftoverTopics {
     private LeftoverTopics() {}
 
     /**
-     * Returns the topics that a new version would use again, with their numbers of partitions.
+     * Returns the topics that a new version would use again, with their partition counts.
      *
      * @param joining the topology in the join request of a member with the new version
-     * @param partitions the numbers of partitions of the topics that the new version reads; 0 if a topic does not exist
+     * @param partitions the partition counts of the topics that the new version reads; 0 if a topic does not exist
      * @param topics the internal topics of both versions
      */
     public static Map<String, Integer> of(
@@ -36,7 +36,7 @@ public final class LeftoverTopics {
     /**
      * Returns the consequence of using topics again, or empty if there is none.
      *
-     * @param empty whether these topics are empty; those that could not be checked are missing
+     * @param empty whether these topics are empty; those that could not be checked are omitted
      */
     public static Optional<Consequence> reuse(Set<String> leftover, Map<String, Boolean> empty) {
         String filled = leftover.stream()

@@ -34,7 +34,7 @@ public record NameChanges(List<String> added, List<String> removed, List<Renamin
     /**
      * Compares two sets of names.
      *
-     * @param matches new names by old names; a name without a match can only match itself
+     * @param matches map from old names to new names; a name without a match can only match itself
      */
     static NameChanges between(Set<String> before, Set<String> after, Map<String, String> matches) {
         Set<String> added = new TreeSet<>(after);
@@ -60,7 +60,7 @@ public record NameChanges(List<String> added, List<String> removed, List<Renamin
         return added.isEmpty() && removed.isEmpty() && renamed.isEmpty();
     }
 
-    /** Returns whether at most the numbers in generated names have changed. */
+    /** Returns whether only the numbers in generated names have changed. */
     public boolean isRenumberingOnly() {
         return added.isEmpty() && removed.isEmpty() && renamed.stream().allMatch(Renaming::renumbered);
     }

@@ -20,7 +20,7 @@ final class NameMatcher {
 
     private NameMatcher() {}
 
-    /** Returns the new names by old names. Names without a match are missing. */
+    /** Returns a map from old names to new names. Names without a match are omitted. */
     static Map<String, String> match(
             TopologyGraph before,
             TopologyGraph after,

@@ -30,7 +30,7 @@ public record NodeChanges(
     /**
      * A node that has a new name or is in another subtopology.
      *
-     * @param renumbered whether the names differ at most in their generated number
+     * @param renumbered whether the names differ only in their generated number
      * @param beforeSubtopology id of the old subtopology; empty for the node of a global store
      * @param afterSubtopology id of the new subtopology; empty for the node of a global store
      */
@@ -42,7 +42,7 @@ public record NodeChanges(
             String beforeSubtopology,
             String afterSubtopology) {}
 
-    /** A node that uses other topics or stores than before. */
+    /** A node that uses different topics or stores than before. */
     public record NodeChange(NodeKind kind, String before, String after, NameChanges topics, NameChanges stores) {}
 
     /** An edge from a node to one of its successors, with the names from the description that contains it. */
@@ -61,7 +61,7 @@ public record NodeChanges(
         return isMovesOnly() && moved.isEmpty();
     }
 
-    /** Returns whether at most the names and subtopologies of nodes have changed. */
+    /** Returns whether only the names and subtopologies of nodes have changed. */
     public boolean isMovesOnly() {
         return added.isEmpty()
                 && removed.isEmpty()

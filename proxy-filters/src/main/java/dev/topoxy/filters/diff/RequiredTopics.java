@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology
 
 /**
  * Finds topics that keep a new version from running. Kafka Streams stops if an input topic is missing, if an existing
- * internal topic has the wrong number of partitions, or if the numbers of joined topics differ.
+ * internal topic has the wrong number of partitions, or if joined topics have different partition counts.
  */
 public final class RequiredTopics {
 
@@ -31,8 +31,8 @@ public final class RequiredTopics {
      * Creates the topics of a new version.
      *
      * @param joining the topology in the join request of a member with the new version
-     * @param partitions the numbers of partitions of {@link #names(Topology)}. The number is 0 if a topic does not
-     *     exist. Topics with an unknown number are missing.
+     * @param partitions the partition counts of {@link #names(Topology)}. The number is 0 if a topic does not
+     *     exist. Topics with an unknown number are omitted.
      */
     public RequiredTopics(Topology joining, Map<String, Integer> partitions) {
         this.joining = joining;
@@ -122,9 +122,9 @@ public final class RequiredTopics {
     }
 
     /**
-     * Returns the numbers of partitions that the broker requires for internal topics. The number is 0 if it is
-     * uncertain. That is the case for repartition topics before and after a join, because the broker adapts the numbers
-     * of joined topics to each other.
+     * Returns the partition counts that the broker requires for internal topics. The number is 0 if it is uncertain.
+     * That is the case for repartition topics before and after a join, because the broker aligns the partition counts
+     * of joined topics.
      */
     private Map<String, Integer> neededPartitions() {
         Map<String, Integer> needed = new HashMap<>();

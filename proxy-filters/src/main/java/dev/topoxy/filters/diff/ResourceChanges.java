@@ -15,7 +15,7 @@ public record ResourceChanges(
         return stores.isEmpty() && sourceTopics.isEmpty() && sinkTopics.isEmpty() && internalTopics.isEmpty();
     }
 
-    /** Returns whether at most the numbers in generated names have changed. */
+    /** Returns whether only the numbers in generated names have changed. */
     public boolean isRenumberingOnly() {
         return stores.isRenumberingOnly()
                 && sourceTopics.isEmpty()

@@ -66,7 +66,7 @@ public record TopologyDiff(
                 && resources.isEmpty();
     }
 
-    /** Returns whether at most generated numbers and the ids of subtopologies have changed. */
+    /** Returns whether only generated numbers and the ids of subtopologies have changed. */
     public boolean isMovesOnly() {
         return subtopologies.stream()
                         .allMatch(subtopology -> subtopology.before().isPresent()

@@ -139,15 +139,15 @@ final class TopologyGraph {
     }
 
     /**
-     * Returns whether a store or topic with a generated name gets its records from other topics than in another graph.
-     * The name then belongs to another operator, which has the same number by chance.
+     * Returns whether a store or topic with a generated name gets its records from different topics than in another
+     * graph. The name then belongs to another operator, which has the same number by chance.
      */
     boolean belongsToAnotherOperator(String name, Function<Vertex, Set<String>> namesOf, TopologyGraph other) {
         Predicate<Vertex> uses = vertex -> namesOf.apply(vertex).contains(name);
         return GeneratedName.of(name).generated() && hasOtherInputs(uses, other, uses);
     }
 
-    /** Returns whether the selected vertices get their records from other topics than those of another graph. */
+    /** Returns whether the selected vertices get their records from different topics than those of another graph. */
     boolean hasOtherInputs(Predicate<Vertex> filter, TopologyGraph other, Predicate<Vertex> otherFilter) {
         Set<String> inputs = inputs(filter);
         Set<String> otherInputs = other.inputs(otherFilter);

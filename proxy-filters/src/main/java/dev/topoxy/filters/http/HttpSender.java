@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 /** Sends POST requests to one URL. */
 public final class HttpSender {
 
-    /** Backoff for repeated requests: one second after the first failure, and up to a minute. */
+    /** Backoff for retries: one second after the first failure, and up to a minute. */
     public static final Backoff RETRY_BACKOFF = Backoff.of(1_000, 60_000, 0.2);
 
     private final URI url;
@@ -52,7 +52,7 @@ public final class HttpSender {
     /**
      * Sends one request and waits for the response.
      *
-     * @throws NoResponseException if there was none; the request may be repeated
+     * @throws NoResponseException if there was none; the request may be retried
      */
     public Response post(Map<String, String> headers, byte[] body) throws NoResponseException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(url).POST(HttpRequest.BodyPublishers.ofByteArray(body));

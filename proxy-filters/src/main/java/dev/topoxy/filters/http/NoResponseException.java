@@ -12,7 +12,7 @@ public final class NoResponseException extends Exception {
         reason = cause.getClass().getSimpleName();
     }
 
-    /** Returns the reason as a short text for logs. */
+    /** Returns the reason as a short string for logs. */
     public String reason() {
         return reason;
     }

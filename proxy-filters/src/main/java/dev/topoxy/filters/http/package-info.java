@@ -1,4 +1,4 @@
-/** Sends data to HTTP servers outside of Kafka. */
+/** Sends data to external HTTP servers. */
 @NullMarked
 package dev.topoxy.filters.http;
 

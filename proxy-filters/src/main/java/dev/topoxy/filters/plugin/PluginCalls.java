@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a plugin, and isolates the proxy from its failures and delays. Decisions after heartbeats run on the calling
  * thread. All other calls run on a small thread pool with a bounded queue and a timeout. Each of them has exactly one
- * result within the timeout, regardless of the plugin's behaviour. If a call times out, its thread is interrupted.
+ * result within the timeout, regardless of the plugin's behavior. If a call times out, its thread is interrupted.
  * Thread-safe.
  */
 final class PluginCalls implements AutoCloseable {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Loads the plugin that the settings of a cluster name, and other classes that users provide. */
+/** Loads the plugin that is configured for a cluster, and other classes that users provide. */
 public final class PluginLoader {
 
     private static final ClassLoader PRODUCT = PluginLoader.class.getClassLoader();
@@ -32,7 +32,7 @@ public final class PluginLoader {
     }
 
     /**
-     * Loads, creates and configures a plugin that implements the product's or Kafka's interface.
+     * Loads, creates and configures a plugin that implements Topoxy's or Kafka's interface.
      *
      * @param clusterName the name of the cluster, for thread names
      * @param bootstrapServers the bootstrap servers of the cluster, for a store that keeps its data in the cluster
@@ -71,7 +71,7 @@ public final class PluginLoader {
     }
 
     /**
-     * Loads any class without initializing it. Its libraries may have other versions than those of the proxy.
+     * Loads any class without initializing it. Its libraries may differ in version from the proxy's.
      *
      * @param pluginsDirectory the directory of plugins, if it exists. The class may also be on the class path
      * @throws PluginLoadException if the class does not exist or cannot be loaded; the message says how to fix that

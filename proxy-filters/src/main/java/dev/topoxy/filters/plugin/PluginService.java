@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a plugin that implements the product's interface. The plugin is called for every heartbeat and every push. */
+/** Runs a plugin that implements Topoxy's interface. The plugin is called for every heartbeat and every push. */
 final class PluginService implements TopologyDescriptionService {
 
     private static final Logger log = LoggerFactory.getLogger(PluginService.class);

@@ -112,7 +112,7 @@ final class PluginsDirectory {
     }
 
     /**
-     * The parent of a plugin's class loader. It provides the JDK and only those product classes that the plugin and the
+     * The parent of a plugin's class loader. It provides the JDK and only those classes that the plugin and the
      * proxy must share. A plugin can therefore include any version of any other library.
      */
     private static final class SharedClasses extends ClassLoader {

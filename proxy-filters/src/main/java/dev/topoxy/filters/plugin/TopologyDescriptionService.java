@@ -7,7 +7,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Access to the configured plugin. No method throws or blocks, regardless of the plugin's behaviour. Every future
+ * Access to the configured plugin. No method throws or blocks, regardless of the plugin's behavior. Every future
  * completes within the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
  */
 public interface TopologyDescriptionService extends AutoCloseable {

@@ -6,7 +6,7 @@ import dev.topoxy.filters.store.kafka.KafkaTopologyStore;
 import java.util.List;
 import java.util.Optional;
 
-/** The stores that are part of the product, by the names that the configuration uses. */
+/** The built-in stores, by the names that the configuration uses. */
 public final class BuiltInStores {
 
     /** Keeps descriptions in the heap. The default store. */

@@ -40,7 +40,7 @@ public record DescriptionVersion(
 
     private static final int UNKNOWN_EPOCH = -1;
 
-    /** Heap bytes of a version, excluding its texts and its description. */
+    /** Heap bytes of a version, excluding its strings and its description. */
     private static final int BYTES = 400;
 
     /** Returns the version for a description that is being pushed. */

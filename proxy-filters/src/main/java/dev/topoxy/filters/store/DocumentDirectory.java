@@ -93,7 +93,7 @@ final class DocumentDirectory implements AutoCloseable {
         return files;
     }
 
-    /** Replaces the group's document. If this fails, the previous document stays. */
+    /** Replaces the group's document. If this fails, the previous document is kept. */
     void write(GroupDocument document) throws IOException {
         Path file = file(document.groupId());
         Path unfinished = directory.resolve(file.getFileName() + UNFINISHED);
@@ -224,7 +224,7 @@ final class DocumentDirectory implements AutoCloseable {
         }
     }
 
-    /** Stores the time at which the group was last seen. A crash of the machine can undo this. */
+    /** Stores the time at which the group was last seen. A machine crash can undo this. */
     void touch(String groupId, Instant seen) throws IOException {
         Files.setLastModifiedTime(file(groupId), FileTime.from(seen));
     }

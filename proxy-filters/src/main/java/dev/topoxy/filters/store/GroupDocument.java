@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Everything that a store keeps of one group.
+ * Everything that a store keeps about one group.
  *
  * @param groupId the group
  * @param lastSeen the last time at which the group is known to have been alive; may lag behind
@@ -84,7 +84,7 @@ public record GroupDocument(String groupId, Instant lastSeen, List<DescriptionVe
     }
 
     /**
-     * Returns the document without the oldest quarter of its versions, at least one. The newest version always stays.
+     * Returns the document without the oldest quarter of its versions, at least one. The newest version is always kept.
      */
     public GroupDocument shortened() {
         int rest = versions.size() - Math.max(1, versions.size() / 4);
@@ -92,8 +92,8 @@ public record GroupDocument(String groupId, Instant lastSeen, List<DescriptionVe
     }
 
     /**
-     * Returns the document without the oldest versions that exceed {@link #MAX_JSON_BYTES}. The newest version always
-     * stays.
+     * Returns the document without the oldest versions that exceed {@link #MAX_JSON_BYTES}. The newest version is
+     * always kept.
      */
     GroupDocument trimmed() {
         long bytes = 0;

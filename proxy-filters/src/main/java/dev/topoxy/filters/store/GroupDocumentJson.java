@@ -255,7 +255,7 @@ public final class GroupDocumentJson {
         return Integer.parseInt(text(header, FORMAT)) > NEWEST_FORMAT;
     }
 
-    /** Reads the texts of a version. Packs and returns its description, if wanted and present. */
+    /** Reads the string fields of a version. Packs and returns its description, if wanted and present. */
     private @Nullable PackedJson readVersion(Map<String, String> fields, boolean withDescription) throws IOException {
         PackedJson description = null;
         startObject();

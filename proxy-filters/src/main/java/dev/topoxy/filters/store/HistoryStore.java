@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the last distinct descriptions of each group as one {@link GroupDocument}. This class keeps a
  * {@link GroupSummary} of each group in memory, which lets it respond to heartbeats without I/O. A subclass stores the
  * documents. All memory comes from the heap share of stores. When the share is full, pushes fail with
- * {@link StoreFullException} and stored descriptions stay.
+ * {@link StoreFullException} and stored descriptions are kept.
  *
  * <p>{@link #put}, {@link #delete} and {@link #fetch} may block, but must complete. This class never calls them
  * concurrently for one group. A subclass reports changes that others make to the store with {@link #register} and
@@ -105,7 +105,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     /**
      * Replaces the group's document. Completes when the new document is durable. If this fails, the previous document
-     * stays.
+     * is kept.
      */
     protected abstract CompletableFuture<Void> put(GroupDocument document);
 
@@ -273,7 +273,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         return limited(groupId, () -> ready().thenCompose(any -> call.get()));
     }
 
-    /** Starts a call that may have to wait until the store has been read. Fails if too many calls wait. */
+    /** Starts a call that may have to wait until the store has been read. Fails if too many calls are waiting. */
     private <T extends @Nullable Object> CompletableFuture<T> limited(
             String groupId, Supplier<CompletableFuture<T>> call) {
         if (isLoaded()) {
@@ -302,7 +302,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         });
     }
 
-    /** Requests the newest description again after it was altered in the store. The rest of the history stays. */
+    /** Requests the newest description again after it was altered in the store. The rest of the history is kept. */
     private void requestAgain(String groupId, DamagedDocumentException damage) {
         warnings.warn(
                 "altered",

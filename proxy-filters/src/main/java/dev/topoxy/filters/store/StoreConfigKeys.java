@@ -116,8 +116,8 @@ public final class StoreConfigKeys {
     }
 
     /**
-     * Returns the settings that cannot be used, with the problem by key. The configuration must be free of
-     * contradictions. Reads files, but does not connect to anything.
+     * Returns the settings that cannot be used, with the problem by key. The configuration must have no conflicts.
+     * Reads files, but does not connect to anything.
      */
     public Map<String, String> unusable(Map<String, String> config) {
         return fileCheck.apply(config);

@@ -2,7 +2,7 @@ package dev.topoxy.filters.store;
 
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Thrown when the heap share of the stores is full. Stored descriptions stay, and a retry may succeed. */
+/** Thrown when the heap share of the stores is full. Stored descriptions are kept, and a retry may succeed. */
 public final class StoreFullException extends RetriableException {
 
     private static final long serialVersionUID = 1L;

@@ -21,7 +21,7 @@ public interface TopologyHistory {
     boolean remembers(String groupId);
 
     /**
-     * Returns whether {@link #groups} is complete. After a start, a store may still be reading existing descriptions.
+     * Returns whether {@link #groups} is complete. After startup, a store may still be reading existing descriptions.
      */
     boolean isLoaded();
 

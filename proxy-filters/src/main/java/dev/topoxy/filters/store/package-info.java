@@ -1,4 +1,4 @@
-/** Stores that are part of the product. They use the same plugin interface as any other store. */
+/** The built-in stores. They use the same plugin interface as any other store. */
 @NullMarked
 package dev.topoxy.filters.store;
 

@@ -88,7 +88,7 @@ final class GroupMetrics {
         return member == null ? 0 : member.bytes() + HeapSize.of(memberId);
     }
 
-    /** Returns by how much a report increases the heap size of the totals. */
+    /** Returns how much a report increases the heap size of the totals. */
     synchronized long bytesOfNewTotals(PushedMetrics report) {
         return totals.bytesOfNew(report);
     }

@@ -36,7 +36,7 @@ final class GroupTotals {
         return bytes;
     }
 
-    /** Returns by how much a report increases the heap size. */
+    /** Returns how much a report increases the heap size. */
     long bytesOfNew(PushedMetrics report) {
         return report.values().keySet().stream()
                 .filter(GroupTotals::isCounted)

@@ -64,7 +64,7 @@ final class MemberMetrics {
      * Creates the state of a member from its latest report.
      *
      * @param previous state before the report, or null if the member is new
-     * @param increases receives by how much each total has grown since the previous report
+     * @param increases receives how much each total has grown since the previous report
      */
     MemberMetrics(
             String clientId,

@@ -48,7 +48,7 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
     private static final int BYTES_PER_PUSH = 200;
 
     /**
-     * A push that waits to be decoded.
+     * A push that is waiting to be decoded.
      *
      * @param terminating whether the client closes after this push
      * @param receivedNanos time at which it was received

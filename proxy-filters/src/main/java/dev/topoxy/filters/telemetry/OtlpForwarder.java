@@ -47,7 +47,7 @@ final class OtlpForwarder implements AutoCloseable {
     private static final Map<String, String> HEADERS =
             Map.of("Content-Type", "application/x-protobuf", "Content-Encoding", "gzip");
 
-    /** Metrics that wait, and the attributes that identify their client. */
+    /** Queued metrics, and the attributes that identify their client. */
     private record Waiting(Payload payload, Map<String, String> attributes) {
 
         /** Returns the heap size of the payload, its copy in a request, and the attributes. */
@@ -205,7 +205,7 @@ final class OtlpForwarder implements AutoCloseable {
     }
 
     /**
-     * Sends a request, and repeats it while the collector is overloaded or unavailable. Returns false if the collector
+     * Sends a request, and retries it while the collector is overloaded or unavailable. Returns false if the collector
      * cannot decode it, and it contains more than one push.
      */
     private boolean deliver(byte[] body, int pushes) throws InterruptedException {

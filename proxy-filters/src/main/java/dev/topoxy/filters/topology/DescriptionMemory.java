@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 final class DescriptionMemory {
 
-    /** Part of the share that only small reservations may use, as a divisor. */
+    /** Divisor of the share for the part that only small reservations may use. */
     private static final int RESERVED_PART = 8;
 
     /** A small reservation is at most the share divided by this number. */

@@ -89,7 +89,8 @@ final class DescriptionUpdateFilter
     }
 
     /**
-     * Handles the description of a member that waits to join. It is not stored, because the group has another topology.
+     * Handles the description of a member that is waiting to join. It is not stored, because the group has another
+     * topology.
      */
     private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> review(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {

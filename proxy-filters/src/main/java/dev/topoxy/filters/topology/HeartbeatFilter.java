@@ -89,7 +89,7 @@ final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, 
         });
     }
 
-    /** Treats the first member with a changed topology like that of a restarted application. */
+    /** Treats the first member with a changed topology like the first member of a restarted application. */
     private CompletableFuture<StreamsGroupHeartbeatResponseData> finish(
             ChangedTopologyHandler.Result result, Exchange exchange) {
         OptionalLong emptyAt = result.isFirst() ? OptionalLong.of(cluster.nanoTime()) : OptionalLong.empty();

@@ -153,8 +153,8 @@ final class PushDecision {
     }
 
     /**
-     * Returns the group's topology if the member has it. Asks the broker if it is unknown, unless another connection
-     * already does.
+     * Returns the group's topology if the member has it. Asks the broker if it is unknown, unless another connection is
+     * already asking.
      */
     private CompletableFuture<Optional<TopologyVersion>> topologyOf(
             AcceptedMembers.MemberState member, String groupId, Call call) {

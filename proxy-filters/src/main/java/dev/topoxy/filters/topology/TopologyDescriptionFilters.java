@@ -60,7 +60,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
      * @param settings settings for the filters; those for the plugin are ignored
      * @param changes settings for deploying changed topologies
      * @param listener listener for pushes
-     * @param responses heap share for descriptions in responses, and for responses to members that wait
+     * @param responses heap share for descriptions in responses, and for responses to waiting members
      * @param nanoTime clock like {@link System#nanoTime}
      * @param clock clock for times that are displayed
      */
@@ -84,7 +84,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
     }
 
     /**
-     * Loads and starts the plugin that the settings name. Optionally also sends the stored descriptions to a data
+     * Loads and starts the configured plugin. Optionally also sends the stored descriptions to a data
      * catalog.
      *
      * @param clusterName name of the cluster in the configuration
@@ -153,7 +153,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
                 CompletableFuture.completedFuture(groupId).thenCompose(id -> plugin.deleteTopology(call.context(), id));
     }
 
-    /** Returns whether the plugin knows its descriptions. After a start, a store may still be reading them. */
+    /** Returns whether the plugin knows its descriptions. After startup, a store may still be reading them. */
     boolean isLoaded() {
         return plugin.history().map(TopologyHistory::isLoaded).orElse(true);
     }

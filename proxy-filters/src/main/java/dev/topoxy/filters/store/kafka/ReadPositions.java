@@ -9,7 +9,7 @@ final class ReadPositions {
     private final ConcurrentHashMap<Integer, Long> last = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Position, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
 
-    /** Marks all records up to and including the given one as read. Called only by the thread that reads. */
+    /** Marks all records up to and including the given one as read. Called only by the reader thread. */
     void read(int partition, long offset) {
         // The offset can be lower than before if the topic is read again from its beginning.
         last.merge(partition, offset, Math::max);

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Measures how far a store lags behind its topic. The thread that reads updates it every few seconds. Any thread can
+ * Measures how far a store lags behind its topic. The reader thread updates it every few seconds. Any thread can
  * query it.
  */
 final class ReadingLag {

@@ -35,9 +35,9 @@ final class SharedTopic implements AutoCloseable {
 
     private static final long READ_BACK_MS = 1_000;
     private static final int COMPLETION_THREADS = 2;
-    /** Interval of the checks whether the topic was deleted or replaced. */
+    /** How often to check whether the topic was deleted or replaced. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** Interval of these checks after a failure. */
+    /** How often to check after a failure. */
     private static final long EARLY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
@@ -75,7 +75,7 @@ final class SharedTopic implements AutoCloseable {
         /** Handles a record that was read before. Later records with the same key may have been read since. */
         default void readAgain(TopicRecord record) {}
 
-        /** Called when all records have been read that were in the topic when reading started. */
+        /** Called when the reader has caught up with the records that existed when it started. */
         default void readAll() {}
 
         /** Returns whether to read the topic again from its beginning. If true, the caller must do so. */
@@ -124,7 +124,7 @@ final class SharedTopic implements AutoCloseable {
 
     /**
      * Completes when all records that were in the topic at the start have been passed to the sink. Fails if this object
-     * is closed before.
+     * is closed first.
      */
     CompletableFuture<Void> ready() {
         return ready;

@@ -55,7 +55,7 @@ final class TopicReader implements AutoCloseable {
      * Passes the next record to the sink. Waits up to one second if there is none. Can be called again after a failure
      * without losing records.
      *
-     * @return whether all records have been read that were in the topic when its partitions were first seen
+     * @return whether the reader has caught up with the records that existed when the partitions were first seen
      * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if the topic has lost records; this reader
      *     can then no longer be used
      */

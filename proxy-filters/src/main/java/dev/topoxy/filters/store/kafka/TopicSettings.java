@@ -94,7 +94,7 @@ record TopicSettings(
             return cleanupPolicy;
         }
 
-        /** Returns the time between two equal warnings. */
+        /** Returns the time between two identical warnings. */
         Duration warningInterval() {
             return warningInterval;
         }
@@ -246,7 +246,7 @@ record TopicSettings(
         new ConsumerConfig(consumer);
     }
 
-    /** Returns the problems with the security settings of the clients, by the keys that the user wrote. */
+    /** Returns the problems with the security settings of the clients, by the keys that the user configured. */
     private Map<String, String> unusable(Map<String, String> written) {
         Map<String, String> problems = new TreeMap<>();
         Map.of(
@@ -274,7 +274,7 @@ record TopicSettings(
 
     private static Map<String, Object> producerSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
-        // The total is below the default plugin.timeout.ms. Clients therefore receive the error of the brokers, not a
+        // The total is below the default plugin.timeout.ms. Clients therefore receive the broker's error, not a
         // timeout.
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 3_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_500);
