@@ -273,7 +273,7 @@ final class RunningProxy implements AutoCloseable {
         changed.warnings().forEach(log::warn);
         List<String> later = changed.restartSettings(started);
         if (!later.isEmpty()) {
-            log.warn("Restart the proxy to apply the changes of {}", String.join(", ", later));
+            log.warn("Restart the proxy to apply the changes to {}", String.join(", ", later));
         }
     }
 

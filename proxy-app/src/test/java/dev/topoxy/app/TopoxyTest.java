@@ -135,10 +135,10 @@ class TopoxyTest {
                 .isEqualTo(2);
         assertThat(err.toString().lines())
                 .containsExactly(
-                        "--bootstrap-servers: 'b' is not host:port: write host:port, like broker1:9092",
-                        "--listen: 'x' is not host:port: write host:port, like broker1:9092",
-                        "--broker-ports: 'abc' is not a port range: write first-last, like 19093-19153",
-                        "--max-bytes: '1k' is not a size in bytes: write a number from 0 to 2147483647",
+                        "--bootstrap-servers: 'b' is not host:port: specify host:port, like broker1:9092",
+                        "--listen: 'x' is not host:port: specify host:port, like broker1:9092",
+                        "--broker-ports: 'abc' is not a port range: specify first-last, like 19093-19153",
+                        "--max-bytes: '1k' is not a size in bytes: specify a number from 0 to 2147483647",
                         "topoxy: the configuration has 4 errors");
         assertThat(out.toString()).isEmpty();
         assertThat(started.get()).isNull();

@@ -249,7 +249,7 @@ class ReloadIT {
         new ProcessBuilder("kill", "-HUP", Long.toString(proxy.jvm().pid()))
                 .start()
                 .waitFor();
-        awaitLog("Restart the proxy to apply the changes of event.loop.threads");
+        awaitLog("Restart the proxy to apply the changes to event.loop.threads");
         awaitLog("Received SIGHUP");
         assertServes(address(0));
     }

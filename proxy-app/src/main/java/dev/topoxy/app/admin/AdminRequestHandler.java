@@ -127,7 +127,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
             ChannelHandlerContext ctx, AdminRequest request, WrittenResponse response, HeapReservation memory) {
         if (!events.hasRoom()) {
             memory.close();
-            AdminResponse full = AdminResponse.retryLater(30, "Too many connections receive events. Close some pages.");
+            AdminResponse full = AdminResponse.retryLater(30, "Too many event streams are open. Close some pages.");
             write(ctx, WrittenResponse.of(full), memory, false, false);
             return;
         }

@@ -154,7 +154,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         if (bytes instanceof ByteBuf buffer && !reserve(buffer.readableBytes())) {
             buffer.release();
             ctx.write(WrittenResponse.of(
-                            AdminResponse.retryLater(2, "Other requests use the memory of the admin port. Try again."))
+                            AdminResponse.retryLater(2, "Other requests are using the admin port's memory. Try again."))
                     .toBytes());
             reject(Fault.TOO_LARGE, "not enough memory for the request: raise -Xmx");
             return;

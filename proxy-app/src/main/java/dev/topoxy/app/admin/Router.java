@@ -136,7 +136,7 @@ final class Router {
                     "The admin server failed to handle a request for /{}",
                     String.join("/", route.pattern()),
                     e);
-            return failed(memory, AdminResponse.problem(500, "The request failed. See the log of the proxy."));
+            return failed(memory, AdminResponse.problem(500, "The request failed. See the proxy log."));
         }
     }
 
@@ -154,6 +154,6 @@ final class Router {
         return e.isPermanent()
                 ? "The request needs more memory than the admin port may use (" + e.capacity()
                         + " bytes, a share of the heap). Raise -Xmx."
-                : "Other requests use the memory of the admin port. Try again in a moment, or raise -Xmx.";
+                : "Other requests are using the admin port's memory. Try again in a moment, or raise -Xmx.";
     }
 }

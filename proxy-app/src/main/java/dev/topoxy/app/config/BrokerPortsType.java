@@ -27,7 +27,7 @@ final class BrokerPortsType implements ValueType<NodePorts> {
             return AS_RANGE.read(value, path, errors);
         }
         if (mapping.entries().isEmpty()) {
-            errors.add(value.origin(), path, "is empty: write node ids and ports, like {1: 19093}");
+            errors.add(value.origin(), path, "is empty: specify node ids and ports, like {1: 19093}");
         }
         SortedMap<Integer, Integer> ports = new TreeMap<>();
         mapping.entries().forEach((key, entry) -> {
@@ -55,12 +55,12 @@ final class BrokerPortsType implements ValueType<NodePorts> {
         Matcher range = RANGE.matcher(text);
         if (!range.matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a port range: write first-last, like 19093-19153");
+                    "'" + text + "' is not a port range: specify first-last, like 19093-19153");
         }
         int first = port(range.group(1));
         int last = port(range.group(2));
         if (last < first) {
-            throw new IllegalArgumentException("'" + text + "' is not in ascending order: write the lower port first");
+            throw new IllegalArgumentException("'" + text + "' is not in ascending order: put the lower port first");
         }
         return new NodePorts.Range(first, last, 0);
     }

@@ -36,7 +36,7 @@ final class ClusterSection {
             Types.matching(
                     "a name",
                     Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}"),
-                    "is not a name: write up to 100 letters, digits, '.', '_' or '-'"),
+                    "is not a name: specify up to 100 letters, digits, '.', '_' or '-'"),
             "main",
             "Name of the cluster in logs, metrics and the API. Required if there are several clusters.");
     static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS =
@@ -97,7 +97,7 @@ final class ClusterSection {
             "ports",
             new BrokerPortsType(),
             "the " + NodePorts.Automatic.COUNT + " ports after `listen`",
-            "Ports under which clients reach the brokers: a range, or a map of node ids to ports such as `{1: "
+            "Ports on which clients reach the brokers: a range, or a map of node ids to ports such as `{1: "
                     + "19093, 5: 19094}`. In a range, the first port belongs to node `node.id.first`. By default, the port "
                     + "is chosen by the node id modulo " + NodePorts.Automatic.COUNT + ".");
     private static final ConfigKey<Integer> FIRST_NODE_ID = ConfigKey.of(
@@ -109,7 +109,7 @@ final class ClusterSection {
             "hosts",
             new Single<>("a host name with $(nodeId)", NodeNames::of),
             "none",
-            "Host names under which clients reach the brokers, instead of one port per broker. Example: "
+            "Host names by which clients reach the brokers, instead of one port per broker. Example: "
                     + "`broker-$(nodeId).example.com`. All of them use the port of `listen`. Requires `tls` with a "
                     + "certificate that is valid for these names and for the host of `advertised`.");
 

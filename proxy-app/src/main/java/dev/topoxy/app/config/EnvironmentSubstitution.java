@@ -33,7 +33,7 @@ final class EnvironmentSubstitution {
                 int end = text.indexOf('}', at);
                 if (end < 0) {
                     throw new IllegalArgumentException(
-                            "'${' has no closing '}': write ${NAME}, or $$ for a dollar sign");
+                            "'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
                 }
                 out.append(value(text.substring(at + 2, end)));
                 at = end + 1;
@@ -48,11 +48,11 @@ final class EnvironmentSubstitution {
         int separator = reference.indexOf(":-");
         String name = separator < 0 ? reference : reference.substring(0, separator);
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("'${' is not followed by the name of an environment variable: write"
+            throw new IllegalArgumentException("'${' is not followed by the name of an environment variable: use"
                     + " ${NAME} or ${NAME:-default}, or $$ for a dollar sign");
         }
         if (reference.contains("${")) {
-            throw new IllegalArgumentException("the default of " + name + " contains a variable: write a fixed value");
+            throw new IllegalArgumentException("the default of " + name + " contains a variable: use a fixed value");
         }
         String set = environment.getOrDefault(name, "");
         if (separator >= 0) {
@@ -60,7 +60,7 @@ final class EnvironmentSubstitution {
         }
         if (!environment.containsKey(name)) {
             throw new IllegalArgumentException(
-                    "environment variable " + name + " is not set: set it, or write ${" + name + ":-default}");
+                    "environment variable " + name + " is not set: set it, or use ${" + name + ":-default}");
         }
         return set;
     }

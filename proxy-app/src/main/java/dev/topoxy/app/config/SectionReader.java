@@ -36,7 +36,7 @@ final class SectionReader {
         entries = node instanceof ConfigNode.Mapping mapping ? mapping.entries() : Map.of();
         List<String> names = section.names();
         if (node instanceof ConfigNode.Scalar || node instanceof ConfigNode.Sequence) {
-            error("is " + node.form() + ": write a map of " + String.join(", ", names));
+            error("is " + node.form() + ": specify a map of " + String.join(", ", names));
             return;
         }
         entries.forEach((name, entry) -> {
@@ -46,7 +46,7 @@ final class SectionReader {
         });
         for (ConfigKey<?> key : section.keys()) {
             if (key.required() && !has(key)) {
-                error(key.name() + " is missing: write " + key.type().description());
+                error(key.name() + " is missing: specify " + key.type().description());
             }
         }
     }

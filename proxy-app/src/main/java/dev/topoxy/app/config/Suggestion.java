@@ -13,7 +13,7 @@ final class Suggestion {
     static String forKey(String unknown, Section section) {
         Optional<String> nested = nested(unknown, section);
         if (nested.isPresent()) {
-            return "must be nested: write " + nested.get();
+            return "must be nested: use " + nested.get();
         }
         return sectionsWith(unknown, section)
                 .or(() -> sectionsWith(unknown, ProxySection.SECTION))
@@ -47,7 +47,7 @@ final class Suggestion {
     static String text(Optional<String> suggestion, List<String> names) {
         return suggestion
                 .map(name -> "did you mean " + name + "?")
-                .orElseGet(() -> "the settings here are " + String.join(", ", names));
+                .orElseGet(() -> "valid settings are " + String.join(", ", names));
     }
 
     /** Returns the name that is most similar to the unknown one. */

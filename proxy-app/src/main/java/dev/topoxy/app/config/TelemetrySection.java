@@ -24,7 +24,7 @@ final class TelemetrySection {
             new ListOf<>(Types.matching(
                     "a prefix of metric names",
                     Pattern.compile("[a-z0-9._]{1,200}|\\*"),
-                    "is not a prefix of metric names: write one like org.apache.kafka.consumer., or * for all")),
+                    "is not a prefix of metric names: use a value like org.apache.kafka.consumer., or * for all")),
             "none",
             "Additional metrics that clients send, as prefixes of their names such as "
                     + "`org.apache.kafka.consumer.coordinator.`. `*` requests all metrics.");

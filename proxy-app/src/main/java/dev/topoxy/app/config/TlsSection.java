@@ -63,7 +63,7 @@ final class TlsSection {
     private static final ConfigKey<Path> TRUSTSTORE = ConfigKey.optional(
             "ssl.truststore.location",
             Types.FILE,
-            "the CA certificates of Java",
+            "Java's CA certificates",
             "Truststore with the CA certificates that the peer's certificate is verified against, in PEM, PKCS12 "
                     + "or JKS format.");
     private static final ConfigKey<String> TRUSTSTORE_PASSWORD = ConfigKey.optional(
@@ -147,7 +147,7 @@ final class TlsSection {
             return text;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a list of rules: write DEFAULT, or rules like RULE:^CN=([^,]+),.*$/$1/", e);
+                    "'" + text + "' is not a list of rules: specify DEFAULT, or rules like RULE:^CN=([^,]+),.*$/$1/", e);
         }
     }
 

@@ -71,7 +71,7 @@ final class TopologySection {
             "plugin.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
             String.valueOf(TopologyDescriptionSettings.DEFAULT_PLUGIN_TIMEOUT.toMillis()),
-            "Time limit for a call of the plugin. The client then gets a response without it.");
+            "Time limit for a plugin call. The client then gets a response without it.");
     private static final ConfigKey<Integer> PLUGIN_THREADS = ConfigKey.of(
             "plugin.threads",
             Types.integer("a number of threads", 1, 1024),
@@ -86,12 +86,12 @@ final class TopologySection {
             "plugin.config",
             new MapOf<>("values", Types.TEXT),
             "empty",
-            "Settings that are passed to the plugin. For the settings of the included stores, see "
+            "Settings that are passed to the plugin. For the settings of the built-in stores, see "
                     + "[stores.md](stores.md).");
 
     private static final Single<String> NAMESPACE_TYPE = new Single<>("text", text -> {
         if (text.isBlank()) {
-            throw new IllegalArgumentException("is empty: write a namespace such as kafka://broker1:9092");
+            throw new IllegalArgumentException("is empty: specify a namespace such as kafka://broker1:9092");
         }
         return text;
     });
@@ -154,7 +154,7 @@ final class TopologySection {
 
     private static String plugin(String text) {
         if (!CLASS_NAME.matcher(text).matches() || isMisspelledStore(text)) {
-            throw new IllegalArgumentException("'" + text + "' is not a plugin: write " + PLUGINS);
+            throw new IllegalArgumentException("'" + text + "' is not a plugin: specify " + PLUGINS);
         }
         return text;
     }

@@ -24,11 +24,11 @@ final class Types {
 
     static final Single<String> TEXT = new Single<>("text", text -> text);
 
-    static final Single<String> NON_EMPTY_TEXT = matching("text", Pattern.compile("(?s).+"), "is empty: write a value");
+    static final Single<String> NON_EMPTY_TEXT = matching("text", Pattern.compile("(?s).+"), "is empty: specify a value");
 
     static final Single<String> SECRET = new Single<>("text", text -> {
         if (text.isEmpty()) {
-            throw new IllegalArgumentException("is empty: write the password, or remove the key");
+            throw new IllegalArgumentException("is empty: specify the password, or remove the key");
         }
         return text;
     });
@@ -74,7 +74,7 @@ final class Types {
             }
             if (listed instanceof ConfigNode.Sequence sequence
                     && sequence.items().isEmpty()) {
-                errors.add(value.origin(), path, "is empty: write host:port, like broker1:9092");
+                errors.add(value.origin(), path, "is empty: specify host:port, like broker1:9092");
                 return Optional.empty();
             }
             return list.read(listed, path, errors)
@@ -137,22 +137,22 @@ final class Types {
             // Reported below.
         }
         throw new IllegalArgumentException(
-                "'" + text + "' is not " + what + ": write a number from " + min + " to " + max);
+                "'" + text + "' is not " + what + ": specify a number from " + min + " to " + max);
     }
 
     static HostPort hostPort(String text) {
         if (text.contains("://")) {
             throw new IllegalArgumentException(
-                    "'" + text + "' starts with a protocol: write only host:port, like broker1:9092");
+                    "'" + text + "' starts with a protocol: specify only host:port, like broker1:9092");
         }
         HostPort parsed;
         try {
             parsed = HostPort.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + ": write host:port, like broker1:9092", e);
+            throw new IllegalArgumentException(e.getMessage() + ": specify host:port, like broker1:9092", e);
         }
         if (parsed.port() == 0) {
-            throw new IllegalArgumentException("'" + text + "': port 0 is not allowed: write 1 to 65535");
+            throw new IllegalArgumentException("'" + text + "': port 0 is not allowed: use 1 to 65535");
         }
         if (!HOST.matcher(parsed.host()).matches()) {
             throw new IllegalArgumentException("'" + text + "': '" + parsed.host() + "' is not a host name");
@@ -166,7 +166,7 @@ final class Types {
             url = new URI(text);
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(
-                    "is not a URL: write one like https://catalog.example/api/v1/lineage", e);
+                    "is not a URL: use a value like https://catalog.example/api/v1/lineage", e);
         }
         if (url.getRawUserInfo() != null) {
             throw new IllegalArgumentException("contains a user name or password: set token instead");
@@ -178,7 +178,7 @@ final class Types {
         }
         if (!http || url.getHost() == null || url.getPort() == 0 || url.getPort() > 65535) {
             throw new IllegalArgumentException(
-                    "is not an http or https URL: write one like https://catalog.example/api/v1/lineage");
+                    "is not an http or https URL: use a value like https://catalog.example/api/v1/lineage");
         }
         return url;
     }

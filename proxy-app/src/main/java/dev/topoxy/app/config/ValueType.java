@@ -31,9 +31,9 @@ interface ValueType<T> {
                     errors.add(value.origin(), path, String.valueOf(e.getMessage()));
                 }
             } else if (value instanceof ConfigNode.Empty) {
-                errors.add(value.origin(), path, "has no value: write " + description + ", or remove the setting");
+                errors.add(value.origin(), path, "has no value: specify " + description + ", or remove the setting");
             } else if (!(value instanceof ConfigNode.Faulty)) {
-                errors.add(value.origin(), path, "is " + value.form() + ": write " + description);
+                errors.add(value.origin(), path, "is " + value.form() + ": specify " + description);
             }
             return Optional.empty();
         }
@@ -56,7 +56,7 @@ interface ValueType<T> {
                     errors.add(
                             value.origin(),
                             path,
-                            "is an empty list: write " + element.description() + ", or remove the setting");
+                            "is an empty list: specify " + element.description() + ", or remove the setting");
                 }
             } else if (value instanceof ConfigNode.Scalar scalar) {
                 parts = scalar.parts().toList();
@@ -83,7 +83,7 @@ interface ValueType<T> {
         @Override
         public Optional<Map<String, T>> read(ConfigNode value, String path, ConfigErrors errors) {
             if (value instanceof ConfigNode.Scalar || value instanceof ConfigNode.Sequence) {
-                errors.add(value.origin(), path, "is " + value.form() + ": write a map such as {key: value}");
+                errors.add(value.origin(), path, "is " + value.form() + ": specify a map such as {key: value}");
             }
             if (value instanceof ConfigNode.Empty) {
                 return Optional.of(Map.of());

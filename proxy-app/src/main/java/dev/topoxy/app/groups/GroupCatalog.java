@@ -256,9 +256,9 @@ public final class GroupCatalog {
             return new NotAvailableException(String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
         }
         if (cause instanceof TimeoutException || cause instanceof RetriableException) {
-            return new NotAvailableException("The store does not respond. Try again in a moment.", true);
+            return new NotAvailableException("The store is not responding. Try again in a moment.", true);
         }
         warnings.warn(cluster, "A stored description of cluster {} cannot be read", cluster, cause);
-        return new NotAvailableException("The stored description cannot be read. See the log of the proxy.", false);
+        return new NotAvailableException("The stored description cannot be read. See the proxy log.", false);
     }
 }

@@ -178,13 +178,13 @@ public enum Metric {
     DEPLOYMENTS(
             "topoxy_deployments",
             Kind.GAUGE,
-            "Applications of which a new version with a changed topology waits, was rejected, or has waited too long.",
+            "Applications whose new version with a changed topology is waiting, was rejected, or has timed out.",
             "cluster",
             "state"),
     DEPLOYMENTS_ENDED(
             "topoxy_deployments_ended",
             Kind.COUNTER,
-            "Ended deployments of changed topologies by result: `completed`, `refused` or `expired`.",
+            "Finished deployments of changed topologies by result: `completed`, `refused` or `expired`.",
             "cluster",
             "result"),
     APPLICATION_PROBLEMS(

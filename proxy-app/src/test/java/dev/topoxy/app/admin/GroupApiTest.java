@@ -253,7 +253,7 @@ class GroupApiTest extends AbstractApiTest {
     @Test
     void clients_can_retry_while_the_store_cannot_read_its_topic() throws Exception {
         CompletionException late = new CompletionException(new TimeoutException("A record was not received in time."));
-        assertTemporarilyUnavailable(new UnavailableStore(true, late), "does not respond");
+        assertTemporarilyUnavailable(new UnavailableStore(true, late), "is not responding");
     }
 
     @Test

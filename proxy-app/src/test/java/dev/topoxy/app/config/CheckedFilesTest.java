@@ -211,6 +211,6 @@ class CheckedFilesTest {
         assertThat(jaasFault(login("PLAIN", JAAS.formatted("plain.PlainLoginModule", ""))))
                 .contains("lacks username or password");
         assertThat(jaasFault(kafkaStore("        client.security.protocol: SASL_SSL\n")))
-                .contains("is missing: write ");
+                .contains("is missing: specify ");
     }
 }

@@ -52,9 +52,9 @@ class ConfigErrorsTest {
     void a_setting_that_is_written_as_a_path_is_shown_as_nested_yaml() throws IOException {
         assertThat(errors("admin.listen: none\ntelemetry.enabled: false\nclusters:\n  - upstream.tls: {}\n" + SERVERS))
                 .containsExactly(
-                        "1:1: admin.listen: must be nested: write admin: {listen: ...}",
+                        "1:1: admin.listen: must be nested: use admin: {listen: ...}",
                         "2:1: telemetry.enabled: is in the wrong section: move it to clusters[]",
-                        "4:5: clusters[0].upstream.tls: must be nested: write upstream: {tls: ...}");
+                        "4:5: clusters[0].upstream.tls: must be nested: use upstream: {tls: ...}");
     }
 
     @Test
@@ -67,7 +67,7 @@ class ConfigErrorsTest {
     @Test
     void a_default_cannot_contain_another_variable() throws IOException {
         assertThat(errors("admin:\n  token: ${TOKEN:-${ANOTHER_ADMIN_TOKEN}}\nclusters:\n  -\n" + SERVERS))
-                .containsExactly("2:10: admin.token: the default of TOKEN contains a variable: write a fixed value");
+                .containsExactly("2:10: admin.token: the default of TOKEN contains a variable: use a fixed value");
     }
 
     @Test
@@ -83,7 +83,7 @@ class ConfigErrorsTest {
                                 sasl.jaas.config: Module required;
                         """))
                 .containsExactly(
-                        "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: write a value",
+                        "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: specify a value",
                         "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
                                 + " set that, or remove this setting");
     }
@@ -93,7 +93,7 @@ class ConfigErrorsTest {
         assertThat(errors("clusters:\n  - bootstrap.servers: SASL_SSL://b:9092\n"
                         + "    telemetry: {otlp: {url: 'http://otel_collector:4318'}}\n"))
                 .containsExactly(
-                        "2:24: clusters[0].bootstrap.servers: 'SASL_SSL://b:9092' starts with a protocol: write only"
+                        "2:24: clusters[0].bootstrap.servers: 'SASL_SSL://b:9092' starts with a protocol: specify only"
                                 + " host:port, like broker1:9092",
                         "3:29: clusters[0].telemetry.otlp.url: has '_' in its host name, which Java does not allow: use"
                                 + " another name");

@@ -292,9 +292,9 @@ class ConfigLoaderTest {
     void errors_in_a_password_with_a_dollar_sign_do_not_reveal_it() {
         EnvironmentSubstitution substitution = new EnvironmentSubstitution(Map.of());
         assertThatThrownBy(() -> substitution.apply("se${cret"))
-                .hasMessage("'${' has no closing '}': write ${NAME}, or $$ for a dollar sign");
+                .hasMessage("'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
         assertThatThrownBy(() -> substitution.apply("${se-cret}"))
-                .hasMessage("'${' is not followed by the name of an environment variable: write ${NAME} or"
+                .hasMessage("'${' is not followed by the name of an environment variable: use ${NAME} or"
                         + " ${NAME:-default}, or $$ for a dollar sign");
     }
 

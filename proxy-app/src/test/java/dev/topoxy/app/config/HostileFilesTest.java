@@ -78,8 +78,8 @@ class HostileFilesTest {
 
     @Test
     void a_file_that_is_not_a_map_is_rejected() throws IOException {
-        assertThat(errors("hello\n")).anyMatch(fault -> fault.startsWith(":1:1: is a single value: write a map of "));
-        assertThat(errors("- a\n- b\n")).anyMatch(fault -> fault.startsWith(":1:1: is a list: write a map of "));
+        assertThat(errors("hello\n")).anyMatch(fault -> fault.startsWith(":1:1: is a single value: specify a map of "));
+        assertThat(errors("- a\n- b\n")).anyMatch(fault -> fault.startsWith(":1:1: is a list: specify a map of "));
     }
 
     @Test

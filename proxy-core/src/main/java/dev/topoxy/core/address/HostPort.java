@@ -35,7 +35,7 @@ public record HostPort(String host, int port) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
             throw new IllegalArgumentException(
-                    "'" + trimmed + "' is ambiguous: write an IPv6 address in brackets, like [::1]:9092");
+                    "'" + trimmed + "' is ambiguous: put an IPv6 address in brackets, like [::1]:9092");
         }
         String port = trimmed.substring(colon + 1);
         if (!PORT.matcher(port).matches()) {

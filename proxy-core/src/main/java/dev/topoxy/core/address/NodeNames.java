@@ -32,7 +32,7 @@ public final class NodeNames {
     public static NodeNames of(String pattern) {
         if (!FORM.matcher(pattern).matches() || pattern.startsWith("-")) {
             throw new IllegalArgumentException("'" + pattern + "' is not a host name with " + NODE_ID
-                    + " in its first part: write one like broker-" + NODE_ID + ".example.com");
+                    + " in its first part: use a value like broker-" + NODE_ID + ".example.com");
         }
         return new NodeNames(pattern.toLowerCase(Locale.ROOT).replace("$(nodeid)", NODE_ID));
     }

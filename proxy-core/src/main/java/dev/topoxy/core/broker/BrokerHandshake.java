@@ -145,14 +145,14 @@ public final class BrokerHandshake extends ChannelInboundHandlerAdapter {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             String text = String.valueOf(each.getMessage());
             if (each instanceof CertificateExpiredException || each instanceof CertificateNotYetValidException) {
-                hint = ": its certificate is not valid now";
+                hint = ": its certificate has expired or is not yet valid";
             } else if (text.contains("PKIX path")) {
                 hint = ": its certificate is not signed by a CA in ssl.truststore.location";
             } else if (text.contains("No subject alternative") || text.contains("No name matching")) {
                 hint = ": its certificate is not valid for this host";
             } else if (text.contains("not an SSL/TLS record")) {
                 // The original message also contains the received bytes.
-                message = "the response of the broker is not TLS";
+                message = "the broker's response is not TLS";
             }
         }
         return "TLS handshake failed: " + message + hint;

@@ -88,7 +88,7 @@ public final class Login implements AutoCloseable {
     private static UpstreamException describe(Throwable failure, Duration timeout) {
         if (failure instanceof TimeoutException) {
             return new UpstreamException(
-                    "the login was not complete within handshake.timeout.ms of " + timeout.toMillis(), failure);
+                    "the login did not complete within handshake.timeout.ms of " + timeout.toMillis(), failure);
         }
         return new UpstreamException("login failed: " + UpstreamException.reasonOf(failure), failure);
     }

@@ -121,7 +121,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         if (step != Step.DONE) {
             reject(
                     CloseReason.Kind.HANDSHAKE_TIMEOUT,
-                    "its " + step.name + " was not complete within handshake.timeout.ms of "
+                    "its " + step.name + " did not complete within handshake.timeout.ms of "
                             + handshaker.timeout.toMillis());
         }
     }

@@ -43,7 +43,7 @@ public final class ProtocolDetector {
         }
         if (text.charAt(0) == 0 && text.charAt(4) == GSS_TOKEN) {
             return Optional.of("the client sent a Kerberos token outside of a Kafka request, like clients before"
-                    + " Kafka 0.10: use a client of Kafka 1.0 or later");
+                    + " Kafka 0.10: use a Kafka 1.0 or later client");
         }
         return HTTP.matcher(text).matches()
                 ? Optional.of("the client sent an HTTP request, but this port expects the Kafka protocol")

@@ -52,7 +52,7 @@ public record ProxyProtocolPolicy(Mode mode, List<Subnet> trusted) {
                 return new Subnet(new IpSubnetFilterRule(address, prefix, IpFilterRuleType.ACCEPT), text);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "'" + text + "' is not a subnet: write one like 10.0.0.0/8 or an address like 10.1.2.3", e);
+                        "'" + text + "' is not a subnet: use a value like 10.0.0.0/8 or an address like 10.1.2.3", e);
             }
         }
 

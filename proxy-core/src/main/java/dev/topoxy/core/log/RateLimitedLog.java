@@ -93,7 +93,7 @@ public final class RateLimitedLog {
 
     private String suffix(long repeats) {
         return (repeats == 0 ? "" : " (and " + repeats + " more like this)")
-                + (suppressed == 0 ? "" : " (" + suppressed + " other messages were left out)");
+                + (suppressed == 0 ? "" : " (" + suppressed + " other messages were suppressed)");
     }
 
     private static final class Message {

@@ -18,7 +18,7 @@ public enum HeapOwner {
     RESPONSES("responses", 8, "Clients get a retriable error"),
 
     /** Metrics that clients reported, and their recent history. */
-    TELEMETRY("telemetry", 4, "Metrics of further clients are ignored"),
+    TELEMETRY("telemetry", 4, "Metrics from additional clients are ignored"),
 
     /** Data that the admin port reads, compares, draws or caches. */
     ADMIN("admin", 8, "Requests to the admin port get status 503");

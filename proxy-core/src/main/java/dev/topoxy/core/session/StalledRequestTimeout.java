@@ -88,7 +88,7 @@ final class StalledRequestTimeout {
         } else if ((readAllTheTime || flow.isPausedOnlyFor(PauseReason.OWN_SIDE_FULL))
                 && isTrickling()
                 && aggregation.isBlockingOthers()) {
-            stalled.accept("the client's incomplete request hardly grew for " + checkMs
+            stalled.accept("the client's incomplete request barely grew for " + checkMs
                     + " ms while other connections waited for memory (limits.queued.max.request.bytes)");
         } else {
             startTimer();

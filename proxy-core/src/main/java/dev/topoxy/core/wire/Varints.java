@@ -17,7 +17,7 @@ public final class Varints {
         for (int shift = 0; ; shift += 7) {
             checkMayContinue(shift);
             if (!in.isReadable()) {
-                throw new MalformedFrameException("a varint is cut off");
+                throw new MalformedFrameException("a varint is truncated");
             }
             byte next = in.readByte();
             value |= (next & 0x7f) << shift;

@@ -130,7 +130,7 @@ class BrokerTlsTest {
         for (int days : new int[] {-1, 500}) {
             Instant notAfter = Instant.now().plus(Duration.ofDays(days));
             try (ScriptedBroker broker = broker(fixture.ca.issue("CN=broker", notAfter, "127.0.0.1"), false)) {
-                assertRejected(broker, fixture.broker(true), "its certificate is not valid now");
+                assertRejected(broker, fixture.broker(true), "its certificate has expired or is not yet valid");
             }
         }
     }
@@ -177,7 +177,7 @@ class BrokerTlsTest {
             connection.send(Frames.opaqueResponse(1, 5));
             connection.next();
         })) {
-            assertRejected(broker, fixture.broker(true), "TLS handshake failed: the response of the broker is not TLS");
+            assertRejected(broker, fixture.broker(true), "TLS handshake failed: the broker's response is not TLS");
         }
     }
 

@@ -130,7 +130,7 @@ class LoginTest {
     @Test
     void the_login_times_out_if_the_broker_does_not_respond() throws Exception {
         try (ScriptedBroker broker = ScriptedBroker.responding(request -> null)) {
-            assertRejected(broker, "the login was not complete within handshake.timeout.ms of 500");
+            assertRejected(broker, "the login did not complete within handshake.timeout.ms of 500");
         }
     }
 
@@ -179,7 +179,7 @@ class LoginTest {
             assertThat(log.lines())
                     .singleElement()
                     .asString()
-                    .contains("the login was not complete within handshake.timeout.ms of 500");
+                    .contains("the login did not complete within handshake.timeout.ms of 500");
         }
     }
 

@@ -173,7 +173,7 @@ class ClientHandshakeTest {
             slow.send(new byte[] {22});
             assertThat(silent.ended()).isTrue();
             assertThat(slow.ended()).isTrue();
-            assertWarning(log, "its TLS handshake was not complete within handshake.timeout.ms of 300");
+            assertWarning(log, "its TLS handshake did not complete within handshake.timeout.ms of 300");
             assertThat(broker.accepted()).isZero();
         }
     }

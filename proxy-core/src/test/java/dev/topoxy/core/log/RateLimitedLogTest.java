@@ -58,7 +58,7 @@ class RateLimitedLogTest {
                             "WARN event 0",
                             "WARN event 1",
                             "WARN event 2",
-                            "WARN event later (9997 other messages were left out)",
+                            "WARN event later (9997 other messages were suppressed)",
                             "WARN event last");
         }
     }

@@ -22,8 +22,8 @@
         brokers: {hosts: b.example.com, ports: 19093-19095}
   errors:
     - >-
-      4:22: clusters[0].brokers.hosts: 'b.example.com' is not a host name with $(nodeId) in its first part: write
-      one like broker-$(nodeId).example.com
+      4:22: clusters[0].brokers.hosts: 'b.example.com' is not a host name with $(nodeId) in its first part: use
+      a value like broker-$(nodeId).example.com
 
 - name: invalid cluster name, reported once
   config: |
@@ -32,7 +32,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:11: clusters[0].name: 'my cluster' is not a name: write up to 100 letters, digits, '.', '_' or '-'
+      2:11: clusters[0].name: 'my cluster' is not a name: specify up to 100 letters, digits, '.', '_' or '-'
 
 - name: not a port range
   config: |
@@ -43,7 +43,7 @@
           ports: abc
   errors:
     - >-
-      5:14: clusters[0].brokers.ports: 'abc' is not a port range: write first-last, like 19093-19153
+      5:14: clusters[0].brokers.ports: 'abc' is not a port range: specify first-last, like 19093-19153
 
 - name: reversed range
   config: |
@@ -52,7 +52,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:22: clusters[0].brokers.ports: '19100-19093' is not in ascending order: write the lower port first
+      2:22: clusters[0].brokers.ports: '19100-19093' is not in ascending order: put the lower port first
 
 - name: port above 65535
   config: |
@@ -61,7 +61,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:22: clusters[0].brokers.ports: '70000' is not a port: write a number from 1 to 65535
+      2:22: clusters[0].brokers.ports: '70000' is not a port: specify a number from 1 to 65535
 
 - name: missing servers
   config: |
@@ -69,7 +69,7 @@
       - name: main
   errors:
     - >-
-      2:5: clusters[0]: bootstrap.servers is missing: write host:port, or several, as a list or separated by commas
+      2:5: clusters[0]: bootstrap.servers is missing: specify host:port, or several, as a list or separated by commas
 
 - name: not host:port
   config: |
@@ -78,7 +78,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:13: clusters[0].listen: 'localhost' is not host:port: write host:port, like broker1:9092
+      2:13: clusters[0].listen: 'localhost' is not host:port: specify host:port, like broker1:9092
 
 - name: one invalid server among valid ones
   config: |
@@ -86,7 +86,7 @@
       - bootstrap.servers: [a:1, 'b:x']
   errors:
     - >-
-      2:30: clusters[0].bootstrap.servers: 'b:x': the port is not a number from 0 to 65535: write host:port, like
+      2:30: clusters[0].bootstrap.servers: 'b:x': the port is not a number from 0 to 65535: specify host:port, like
       broker1:9092
 
 - name: servers that are only commas
@@ -95,7 +95,7 @@
       - bootstrap.servers: ' , '
   errors:
     - >-
-      2:24: clusters[0].bootstrap.servers: is empty: write host:port, like broker1:9092
+      2:24: clusters[0].bootstrap.servers: is empty: specify host:port, like broker1:9092
 
 - name: port 0
   config: |
@@ -104,7 +104,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:13: clusters[0].listen: 'a:0': port 0 is not allowed: write 1 to 65535
+      2:13: clusters[0].listen: 'a:0': port 0 is not allowed: use 1 to 65535
 
 - name: wildcard without advertised
   config: |
@@ -192,11 +192,11 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:23: clusters[0].brokers.ports.a: 'a' is not a node id: write a number from 0 to 2147483647
+      2:23: clusters[0].brokers.ports.a: 'a' is not a node id: specify a number from 0 to 2147483647
     - >-
       2:42: clusters[0].brokers.ports.2: port 7 is already used for another node
     - >-
-      2:48: clusters[0].brokers.ports.3: 'x' is not a port: write a number from 1 to 65535
+      2:48: clusters[0].brokers.ports.3: 'x' is not a port: specify a number from 1 to 65535
 
 - name: overlapping clusters
   config: |

@@ -11,7 +11,7 @@
   errors:
     - >-
       5:49: clusters[0].topology.description.group.streams.topology.description.class: 'memroy' is not a plugin:
-      write file, kafka, memory, none or a class name
+      specify file, kafka, memory, none or a class name
 
 - name: store name with a capital letter
   config: |
@@ -24,7 +24,7 @@
   errors:
     - >-
       5:49: clusters[0].topology.description.group.streams.topology.description.class: 'Kafka' is not a plugin:
-      write file, kafka, memory, none or a class name
+      specify file, kafka, memory, none or a class name
 
 - name: typo in a key of a store
   config: |
@@ -49,8 +49,7 @@
           plugin.config: {partitions: 5}
   errors:
     - >-
-      6:23: clusters[0].topology.description.plugin.config.partitions: is not a setting of the memory store: the
-      settings here are push.timeout.ms, push.backoff.ms, push.backoff.max.ms, push.backoff.jitter, expiry.ms,
+      6:23: clusters[0].topology.description.plugin.config.partitions: is not a setting of the memory store: valid settings are push.timeout.ms, push.backoff.ms, push.backoff.max.ms, push.backoff.jitter, expiry.ms,
       max.bytes, history
 
 - name: typo in a key of a Kafka client
@@ -126,7 +125,7 @@
           openlineage: {queue: 3}
   errors:
     - >-
-      5:20: clusters[0].topology.description.openlineage: url is missing: write an http or https URL
+      5:20: clusters[0].topology.description.openlineage: url is missing: specify an http or https URL
 
 - name: lineage with an invalid URL
   config: |
@@ -137,7 +136,7 @@
           openlineage: {url: 'ftp://u:pw@x_y/'}
   errors:
     - >-
-      5:26: clusters[0].topology.description.openlineage.url: is not an http or https URL: write one like
+      5:26: clusters[0].topology.description.openlineage.url: is not an http or https URL: use a value like
       https://catalog.example/api/v1/lineage
 
 - name: password in the URL of the data catalog
@@ -195,7 +194,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:70: clusters[0].topology.description.group.streams.topology.description.class: 'a b' is not a plugin: write
+      2:70: clusters[0].topology.description.group.streams.topology.description.class: 'a b' is not a plugin: specify
       file, kafka, memory, none or a class name
 
 - name: invalid value of an enumeration
@@ -214,4 +213,4 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:53: clusters[0].topology.description.plugin.config.history: is a list: write text
+      2:53: clusters[0].topology.description.plugin.config.history: is a list: specify text

@@ -8,10 +8,10 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      1:21: connect.timeout.ms: '10s' is not a number of milliseconds: write a number from 1 to 3600000
+      1:21: connect.timeout.ms: '10s' is not a number of milliseconds: specify a number from 1 to 3600000
     - >-
       3:74: clusters[0].topology.description.group.streams.topology.description.max.bytes: '-1' is not a size in
-      bytes: write a number from 0 to 2147483647
+      bytes: specify a number from 0 to 2147483647
 
 - name: invalid shutdown delay and deadline
   config: |
@@ -22,9 +22,9 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      1:20: shutdown.delay.ms: '-1' is not a number of milliseconds: write a number from 0 to 3600000
+      1:20: shutdown.delay.ms: '-1' is not a number of milliseconds: specify a number from 0 to 3600000
     - >-
-      2:23: shutdown.deadline.ms: 'never' is not a number of milliseconds: write a number from 0 to 3600000
+      2:23: shutdown.deadline.ms: 'never' is not a number of milliseconds: specify a number from 0 to 3600000
 
 - name: invalid limits
   config: |
@@ -35,21 +35,21 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      1:27: limits.max.connections: '-1' is not a number of connections: write a number from 0 to 2147483647
+      1:27: limits.max.connections: '-1' is not a number of connections: specify a number from 0 to 2147483647
     - >-
-      1:55: limits.max.connections.per.ip: 'few' is not a number of connections: write a number from 0 to 2147483647
+      1:55: limits.max.connections.per.ip: 'few' is not a number of connections: specify a number from 0 to 2147483647
     - >-
-      1:99: limits.max.in.flight.requests.per.connection: '0' is not a number of requests: write a number from 1 to
+      1:99: limits.max.in.flight.requests.per.connection: '0' is not a number of requests: specify a number from 1 to
       1000000
     - >-
-      2:29: limits.queued.max.request.bytes: '0' is not a size in bytes: write a number from 1 to 2147483647
+      2:29: limits.queued.max.request.bytes: '0' is not a size in bytes: specify a number from 1 to 2147483647
     - >-
-      2:58: limits.request.stall.timeout.ms: '0' is not a number of milliseconds: write a number from 1 to 3600000
+      2:58: limits.request.stall.timeout.ms: '0' is not a number of milliseconds: specify a number from 1 to 3600000
     - >-
-      2:86: limits.connections.max.idle.ms: '-1' is not a number of milliseconds: write a number from 0 to
+      2:86: limits.connections.max.idle.ms: '-1' is not a number of milliseconds: specify a number from 0 to
       2147483647
     - >-
-      4:22: clusters[0].max.connections: '-5' is not a number of connections: write a number from 0 to 2147483647
+      4:22: clusters[0].max.connections: '-5' is not a number of connections: specify a number from 0 to 2147483647
 
 - name: invalid TCP keep-alive settings
   config: |
@@ -60,12 +60,12 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      1:26: tcp.keepalive.idle.ms: '1' is not a number of milliseconds: write a number from 1000 to 3600000
+      1:26: tcp.keepalive.idle.ms: '1' is not a number of milliseconds: specify a number from 1000 to 3600000
     - >-
-      1:52: tcp.keepalive.interval.ms: '0' is not a number of milliseconds: write a number from 1000 to 3600000
+      1:52: tcp.keepalive.interval.ms: '0' is not a number of milliseconds: specify a number from 1000 to 3600000
     - >-
-      1:72: tcp.keepalive.count: '128' is not a number of probes: write a number from 1 to 127
+      1:72: tcp.keepalive.count: '128' is not a number of probes: specify a number from 1 to 127
     - >-
-      2:27: tcp.broker.user.timeout.ms: '-1' is not a number of milliseconds: write a number from 0 to 3600000
+      2:27: tcp.broker.user.timeout.ms: '-1' is not a number of milliseconds: specify a number from 0 to 3600000
     - >-
-      2:55: tcp.client.user.timeout.ms: '9999999' is not a number of milliseconds: write a number from 0 to 3600000
+      2:55: tcp.client.user.timeout.ms: '9999999' is not a number of milliseconds: specify a number from 0 to 3600000

@@ -100,7 +100,7 @@
     - >-
       4:34: clusters[0].tls.ssl.enabled.protocols: 'TLSv1.1' is invalid: use one of TLSv1.2, TLSv1.3
     - >-
-      4:125: clusters[0].tls.ssl.principal.mapping.rules: 'nonsense' is not a list of rules: write DEFAULT, or rules
+      4:125: clusters[0].tls.ssl.principal.mapping.rules: 'nonsense' is not a list of rules: specify DEFAULT, or rules
       like RULE:^CN=([^,]+),.*$/$1/
 
 - name: trusted subnets without the PROXY protocol
@@ -114,5 +114,5 @@
       4:29: clusters[0].proxy.protocol.trusted: requires proxy.protocol: set that to allowed or required, or remove
       this setting
     - >-
-      4:42: clusters[0].proxy.protocol.trusted: '10.0.0.0/99' is not a subnet: write one like 10.0.0.0/8 or an
+      4:42: clusters[0].proxy.protocol.trusted: '10.0.0.0/99' is not a subnet: use a value like 10.0.0.0/8 or an
       address like 10.1.2.3

@@ -39,7 +39,7 @@
         brokers: {zzzzzz: 1}
   errors:
     - >-
-      4:15: clusters[0].brokers.zzzzzz: is unknown: the settings here are ports, node.id.first, hosts
+      4:15: clusters[0].brokers.zzzzzz: is unknown: valid settings are ports, node.id.first, hosts
 
 - name: duplicate key
   config: |
@@ -73,7 +73,7 @@
       - main
   errors:
     - >-
-      2:5: clusters[0]: is a single value: write a map of name, bootstrap.servers, listen, advertised,
+      2:5: clusters[0]: is a single value: specify a map of name, bootstrap.servers, listen, advertised,
       max.connections, topology.changes, topology.changes.groups, topology.changes.timeout.ms, proxy.protocol,
       proxy.protocol.trusted, brokers, tls, upstream, topology.description, telemetry
 
@@ -84,7 +84,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:12: clusters[0].listen: has no value: write host:port, or remove the setting
+      2:12: clusters[0].listen: has no value: specify host:port, or remove the setting
 
 - name: list instead of a string
   config: |
@@ -93,7 +93,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:13: clusters[0].listen: is a list: write host:port
+      2:13: clusters[0].listen: is a list: specify host:port
 
 - name: empty list
   config: |
@@ -103,7 +103,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      3:29: clusters[0].proxy.protocol.trusted: is an empty list: write subnets like 10.0.0.0/8, or remove the
+      3:29: clusters[0].proxy.protocol.trusted: is an empty list: specify subnets like 10.0.0.0/8, or remove the
       setting
 
 - name: control characters are escaped
@@ -122,7 +122,7 @@
         bootstrap.servers: b:9092
   errors:
     - >-
-      2:13: clusters[0].listen: environment variable NO_PORT is not set: set it, or write ${NO_PORT:-default}
+      2:13: clusters[0].listen: environment variable NO_PORT is not set: set it, or use ${NO_PORT:-default}
 
 - name: many errors in the order of the file
   config: |
@@ -133,12 +133,12 @@
     event.loop.threads: many
   errors:
     - >-
-      1:1: nonsense: is unknown: the settings here are socket.request.max.bytes, connect.timeout.ms,
+      1:1: nonsense: is unknown: valid settings are socket.request.max.bytes, connect.timeout.ms,
       handshake.timeout.ms, event.loop.threads, shutdown.delay.ms, shutdown.deadline.ms, admin, limits, tcp,
       clusters
     - >-
-      3:13: clusters[0].listen: 'x' is not host:port: write host:port, like broker1:9092
+      3:13: clusters[0].listen: 'x' is not host:port: specify host:port, like broker1:9092
     - >-
-      4:24: clusters[0].bootstrap.servers: 'y' is not host:port: write host:port, like broker1:9092
+      4:24: clusters[0].bootstrap.servers: 'y' is not host:port: specify host:port, like broker1:9092
     - >-
-      5:21: event.loop.threads: 'many' is not a number of threads: write a number from 0 to 1024
+      5:21: event.loop.threads: 'many' is not a number of threads: specify a number from 0 to 1024

@@ -29,7 +29,7 @@ final class ClientSecurity {
      */
     record InvalidSetting(String key, String text) {}
 
-    private static final String JAAS_EXAMPLE = ": write '" + PlainLoginModule.class.getName()
+    private static final String JAAS_EXAMPLE = ": specify '" + PlainLoginModule.class.getName()
             + " required username=\"...\" password=\"...\";', or the equivalent for your mechanism";
 
     private static final List<String> STORES =
