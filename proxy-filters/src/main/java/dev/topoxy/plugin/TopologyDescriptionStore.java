@@ -1,10 +1,10 @@
 package dev.topoxy.plugin;
 
-import dev.topoxy.filters.push.Backoff;
 import dev.topoxy.filters.push.DescriptionTracker;
 import dev.topoxy.filters.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.push.DescriptionTracker.Status;
+import dev.topoxy.filters.retry.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * and may be called for several groups at the same time.
  *
  * <p>This class keeps one small record in memory for each group that was seen within the expiry time. When memory is
- * low, it forgets the groups that were not seen for the longest time. Their descriptions do not expire until the groups
+ * low, it forgets the least recently seen groups. Their descriptions do not expire until the groups
  * are seen or adopted again.
  *
  * <p>A subclass that overrides {@link #configure} or {@link #close} must call the {@code super} method.
@@ -170,8 +170,7 @@ public abstract class TopologyDescriptionStore
 
     /**
      * Registers a description that is already in the store, for a group whose last heartbeat was some time ago. You can
-     * also call this method later than {@code configure}, when a description was added to the store without this
-     * object.
+     * also call this method after {@code configure}, if another process has added a description to the store.
      *
      * @param unseenFor time since the group's last heartbeat, as far as the store knows
      */
@@ -181,7 +180,7 @@ public abstract class TopologyDescriptionStore
 
     /** Reports that the store may have lost a group's description. The next heartbeat then triggers a lookup. */
     protected final void doubt(String groupId) {
-        tracker.inDoubt(groupId);
+        tracker.invalidate(groupId);
     }
 
     /** Returns the time from a group's last heartbeat until its description is removed. */
@@ -265,19 +264,19 @@ public abstract class TopologyDescriptionStore
             Uuid topologyDescriptionId,
             StreamsGroupTopologyDescription description) {
         long now = clock.getAsLong();
-        var mine = new PendingPush(topologyDescriptionId, now);
+        var push = new PendingPush(topologyDescriptionId, now);
         PendingPush current = pendingPushes.compute(
                 groupId,
                 (group, other) -> other != null
                                 && other.id().equals(topologyDescriptionId)
                                 && now - other.startedMs() < settings.pushTimeoutMs()
                         ? other
-                        : mine);
-        if (current == mine) {
+                        : push);
+        if (current == push) {
             Status before = tracker.pushStarted(groupId, topologyDescriptionId, settings.pushTimeoutMs());
             StoreCalls.of(
                     () -> storeIfSmall(requestContext, groupId, topologyDescriptionId, description),
-                    (stored, failure) -> ended(groupId, mine, before, failure));
+                    (stored, failure) -> ended(groupId, push, before, failure));
         }
         return current.result().copy();
     }
@@ -299,7 +298,7 @@ public abstract class TopologyDescriptionStore
     private void ended(String groupId, PendingPush push, Status before, @Nullable Throwable failure) {
         boolean current = pendingPushes.remove(groupId, push);
         if (failure == null) {
-            boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.inDoubt(groupId);
+            boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.invalidate(groupId);
             if (!tracked && push.isGroupDeleted()) {
                 removeAfterDelete(groupId);
             }
@@ -379,8 +378,8 @@ public abstract class TopologyDescriptionStore
     protected void swept() {}
 
     /**
-     * Returns whether this class tracks the group. When memory is low, the groups that were not seen for the longest
-     * time are no longer tracked.
+     * Returns whether this class tracks the group. When memory is low, the least recently seen groups are no longer
+     * tracked.
      */
     protected final boolean isTracked(String groupId) {
         return tracker.tracks(groupId);

@@ -35,7 +35,7 @@ public record HostPort(String host, int port) {
             host = host.substring(1, host.length() - 1);
         } else if (host.indexOf(':') >= 0) {
             throw new IllegalArgumentException(
-                    "'" + trimmed + "' is ambiguous: write an IPv6 address in brackets, like [::1]:9092");
+                    "'" + trimmed + "' is ambiguous: put an IPv6 address in brackets, like [::1]:9092");
         }
         String port = trimmed.substring(colon + 1);
         if (!PORT.matcher(port).matches()) {
@@ -49,7 +49,7 @@ public record HostPort(String host, int port) {
         return port == other.port && canonical(host).equals(canonical(other.host));
     }
 
-    // Explicit, like hashCode: Java links a record's generated methods at run time, which slows every start.
+    // Written by hand, like hashCode: Java links a record's generated methods at run time, which slows every start.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HostPort that && port == that.port && host.equals(that.host);

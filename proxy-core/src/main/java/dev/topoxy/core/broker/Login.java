@@ -69,7 +69,7 @@ public final class Login implements AutoCloseable {
      */
     CompletableFuture<Void> authenticate(BrokerConnection broker, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var unused = new Exchange(broker)
+        var unused = new SaslExchange(broker)
                 .run()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenCompleteAsync(
@@ -88,7 +88,7 @@ public final class Login implements AutoCloseable {
     private static UpstreamException describe(Throwable failure, Duration timeout) {
         if (failure instanceof TimeoutException) {
             return new UpstreamException(
-                    "the login was not complete within handshake.timeout.ms of " + timeout.toMillis(), failure);
+                    "the login did not complete within handshake.timeout.ms of " + timeout.toMillis(), failure);
         }
         return new UpstreamException("login failed: " + UpstreamException.reasonOf(failure), failure);
     }
@@ -105,12 +105,12 @@ public final class Login implements AutoCloseable {
         }
     }
 
-    /** A login on one connection: a handshake, and an exchange of tokens that ends when both sides are satisfied. */
-    private final class Exchange {
+    /** A login on one connection: a handshake, and then an exchange of tokens. */
+    private final class SaslExchange {
 
         private final BrokerConnection broker;
 
-        Exchange(BrokerConnection broker) {
+        SaslExchange(BrokerConnection broker) {
             this.broker = broker;
         }
 
@@ -177,7 +177,7 @@ public final class Login implements AutoCloseable {
             return CompletableFuture.failedFuture(new UpstreamException(message, null));
         }
 
-        private interface Work<T> {
+        private interface BlockingTask<T> {
             T run() throws IOException;
         }
 
@@ -186,12 +186,12 @@ public final class Login implements AutoCloseable {
          * from a file may take longer. The future completes on the event loop, because the next request is sent from
          * there.
          */
-        private <T> CompletableFuture<T> onBlocking(Work<T> work) {
+        private <T> CompletableFuture<T> onBlocking(BlockingTask<T> work) {
             return CompletableFuture.supplyAsync(
                             () -> {
                                 try {
                                     if (!broker.channel().isActive()) {
-                                        // The login has timed out, and others wait for this thread.
+                                        // The login has timed out, and other logins are waiting for this thread.
                                         throw new ClosedChannelException();
                                     }
                                     return work.run();

@@ -1,15 +1,14 @@
 package dev.topoxy.core.log;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.cache.LRUCache;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs equal messages once per interval. The next message reports how many were suppressed. The total number of
+ * Logs identical messages once per interval. The next message reports how many were suppressed. The total number of
  * messages per interval is also limited. Thread-safe.
  */
 public final class RateLimitedLog {
@@ -23,14 +22,7 @@ public final class RateLimitedLog {
     private final LongSupplier nanoClock;
 
     /** Messages by their hash codes, because clients can make messages long. */
-    private final Map<Long, Message> messages = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Message> eldest) {
-            return size() > MAX_REMEMBERED;
-        }
-    };
+    private final LRUCache<Long, Message> messages = new LRUCache<>(MAX_REMEMBERED);
 
     private long intervalStart;
     private int logged;
@@ -101,7 +93,7 @@ public final class RateLimitedLog {
 
     private String suffix(long repeats) {
         return (repeats == 0 ? "" : " (and " + repeats + " more like this)")
-                + (suppressed == 0 ? "" : " (" + suppressed + " other messages were left out)");
+                + (suppressed == 0 ? "" : " (" + suppressed + " other messages were suppressed)");
     }
 
     private static final class Message {

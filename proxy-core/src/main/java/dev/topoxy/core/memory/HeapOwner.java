@@ -2,7 +2,7 @@ package dev.topoxy.core.memory;
 
 /**
  * The owners of heap shares. Together, the shares leave room for the program, the bookkeeping of its buffers, and
- * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of them.
+ * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of that.
  */
 public enum HeapOwner {
     /** Decoded requests to which a filter has not yet responded. The layout of a drawing borrows from it. */
@@ -18,7 +18,7 @@ public enum HeapOwner {
     RESPONSES("responses", 8, "Clients get a retriable error"),
 
     /** Metrics that clients reported, and their recent history. */
-    TELEMETRY("telemetry", 4, "Metrics of further clients are ignored"),
+    TELEMETRY("telemetry", 4, "Metrics from additional clients are ignored"),
 
     /** Data that the admin port reads, compares, draws or caches. */
     ADMIN("admin", 8, "Requests to the admin port get status 503");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects clients that stop sending in the middle of a request. While others wait for memory, also detects clients
- * whose incomplete request holds some of it but hardly grows. Time does not count while reading is paused, unless the
+ * whose incomplete request holds some of it but barely grows. Time does not count while reading is paused, unless the
  * client does not read its responses. The timer only runs while a request is incomplete. Runs on the connection's event
  * loop.
  */
@@ -86,16 +86,16 @@ final class StalledRequestTimeout {
             stalled.accept("the client sent nothing for " + silentMs
                     + " ms in the middle of a request (limits.request.stall.timeout.ms)");
         } else if ((readAllTheTime || flow.isPausedOnlyFor(PauseReason.OWN_SIDE_FULL))
-                && hardlyGrows()
+                && isTrickling()
                 && aggregation.isBlockingOthers()) {
-            stalled.accept("the client's incomplete request hardly grew for " + checkMs
+            stalled.accept("the client's incomplete request barely grew for " + checkMs
                     + " ms while other connections waited for memory (limits.queued.max.request.bytes)");
         } else {
             startTimer();
         }
     }
 
-    private boolean hardlyGrows() {
+    private boolean isTrickling() {
         return requests.framesStarted() == frameSeen && missingSeen - requests.missingBytes() < LEAST_BYTES;
     }
 

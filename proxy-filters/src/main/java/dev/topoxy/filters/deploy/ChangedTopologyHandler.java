@@ -41,13 +41,13 @@ public final class ChangedTopologyHandler {
     private static final String REJECTION = "Topology updates are not supported yet.";
 
     /**
-     * The epoch of a member that waits. It is higher than all epochs of a group. If the response to an accepted join is
+     * The epoch of a waiting member. It is higher than all epochs of a group. If the response to an accepted join is
      * lost, the broker therefore requires the client to join again. With an epoch that the group can reach, the client
      * could remain a member without ever getting tasks.
      */
     static final int WAITING_EPOCH = Integer.MAX_VALUE;
 
-    /** Shorter than by default, so that the new version starts soon after the old one has stopped. */
+    /** Shorter than the default, so that the new version starts soon after the old one has stopped. */
     private static final int HEARTBEAT_INTERVAL_MS = 2_000;
 
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
@@ -142,9 +142,9 @@ public final class ChangedTopologyHandler {
     }
 
     /**
-     * Handles a later heartbeat of a client that waits.
+     * Handles a later heartbeat from a waiting client.
      *
-     * @return empty if the client does not wait; the heartbeat must then be sent to the broker
+     * @return empty if the client is not waiting; the heartbeat must then be sent to the broker
      */
     public Optional<CompletableFuture<Result>> heartbeat(StreamsGroupHeartbeatRequestData request, Exchange exchange) {
         if (request.memberEpoch() == 0) {
@@ -171,7 +171,7 @@ public final class ChangedTopologyHandler {
                             .setStatus(List.of())));
         }
         member.seen(deployments.nanoTime());
-        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> waitOn(member, false));
+        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> keepWaiting(member, false));
     }
 
     private CompletableFuture<Result> joinOrAdvance(WaitingMember member, Exchange exchange) {
@@ -247,7 +247,7 @@ public final class ChangedTopologyHandler {
             }
             Errors error = Errors.forCode(response.errorCode());
             if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
-                // Clients retry a join without a pause in this case.
+                // Clients retry a join immediately in this case.
                 return Optional.of(waiting(member, false));
             }
             if (error == Errors.NONE) {
@@ -286,7 +286,7 @@ public final class ChangedTopologyHandler {
         }
         boolean canDescribe = exchange.call().version() >= 1;
         if (canDescribe && !version.isDescriptionOverdue(deployments.nanoTime())) {
-            return waitOn(member, version.askForDescription(deployments.nanoTime()));
+            return keepWaiting(member, version.askForDescription(deployments.nanoTime()));
         }
         return review(version, Optional.empty(), exchange.call())
                 .exceptionally(failure -> {
@@ -300,7 +300,7 @@ public final class ChangedTopologyHandler {
                 })
                 .thenCompose(done -> version.review()
                         .map(result -> tryToReplace(member, result, exchange))
-                        .orElseGet(() -> waitOn(member, false)));
+                        .orElseGet(() -> keepWaiting(member, false)));
     }
 
     private CompletableFuture<Result> tryToReplace(WaitingMember member, Review review, Exchange exchange) {
@@ -311,7 +311,7 @@ public final class ChangedTopologyHandler {
         }
         NewVersion version = member.version();
         if (!version.startAttempt(deployments.nanoTime())) {
-            return waitOn(member, false);
+            return keepWaiting(member, false);
         }
         return checkRunningVersion(version, exchange.call())
                 .thenCompose(isReplaceable -> isReplaceable
@@ -319,7 +319,7 @@ public final class ChangedTopologyHandler {
                                 .thenCompose(done -> join(member, exchange))
                         : CompletableFuture.completedFuture(Optional.<Result>empty()))
                 .thenCompose(result ->
-                        result.isPresent() ? CompletableFuture.completedFuture(result.get()) : waitOn(member, false));
+                        result.isPresent() ? CompletableFuture.completedFuture(result.get()) : keepWaiting(member, false));
     }
 
     /** Asks the broker whether the running version can be replaced. Returns false if that fails. */
@@ -328,7 +328,7 @@ public final class ChangedTopologyHandler {
                 .thenCombine(
                         call.connection().clusterId(), (group, clusterId) -> isReplaceable(version, group, clusterId))
                 .exceptionally(failure -> {
-                    // An error response would stop the client, or make it join again without a pause.
+                    // An error response would stop the client, or make it rejoin immediately.
                     warnings.warn(
                             version.groupId(),
                             "Cannot check whether the running version of application {} has stopped. Its new version"
@@ -339,7 +339,7 @@ public final class ChangedTopologyHandler {
                 });
     }
 
-    /** Returns whether the group has no members, and still the topology that the new version was compared with. */
+    /** Returns whether the group has no members, and still has the topology that the new version was compared with. */
     private boolean isReplaceable(NewVersion version, DescribedGroup group, String clusterId) {
         Errors error = Errors.forCode(group.errorCode());
         // If the client may not describe the group, the broker checks that it is empty.
@@ -354,7 +354,7 @@ public final class ChangedTopologyHandler {
     }
 
     /** Lets the member wait until its next heartbeat, or rejects it if the deadline has passed. */
-    private CompletableFuture<Result> waitOn(WaitingMember member, boolean askForDescription) {
+    private CompletableFuture<Result> keepWaiting(WaitingMember member, boolean askForDescription) {
         NewVersion version = member.version();
         if (!version.isExpired(deployments.nanoTime())) {
             return CompletableFuture.completedFuture(waiting(member, askForDescription));

@@ -33,7 +33,7 @@ final class NewVersion {
     /** The time after which the versions are compared without the description. */
     private static final long DESCRIPTION_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** Limits the requests to the broker if many members wait. */
+    /** Limits the requests to the broker if many members are waiting. */
     private static final long ATTEMPT_NANOS = Duration.ofMillis(500).toNanos();
 
     /** The time for members of the running version to join again after an interruption. */
@@ -100,7 +100,7 @@ final class NewVersion {
     }
 
     /** Adds a member, or replaces it if it joins again. Returns empty if there are too many members. */
-    synchronized Optional<WaitingMember> add(Deployment.Member details, ByteBuffer join, long decodedBytes, long now) {
+    synchronized Optional<WaitingMember> add(Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
         boolean isNewAttempt = !hasMembers(now);
         if (isNewAttempt) {
             Duration time = timeout;
@@ -139,7 +139,7 @@ final class NewVersion {
         members.remove(member.details().memberId(), member);
     }
 
-    /** Returns whether members wait with this version. Removes those that are gone. */
+    /** Returns whether members are waiting with this version. Removes those that are gone. */
     synchronized boolean hasMembers(long now) {
         members.values().removeIf(member -> isGone(member, now));
         return !members.isEmpty();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * A member that waits with a changed topology. Keeps its join request, because the client only sends it once.
+ * A member that is waiting with a changed topology. Keeps its join request, because the client only sends it once.
  * Thread-safe.
  */
 final class WaitingMember {
@@ -24,7 +24,7 @@ final class WaitingMember {
     private static final int BYTES = 500;
 
     private final NewVersion version;
-    private final Deployment.Member details;
+    private final Deployment.NewMember details;
     private final ByteBuffer join;
     private final long decodedBytes;
     private boolean responded;
@@ -36,7 +36,7 @@ final class WaitingMember {
      *
      * @param join the join request without its topology, which all members of the version share
      */
-    WaitingMember(NewVersion version, Deployment.Member details, ByteBuffer join, long decodedBytes, long now) {
+    WaitingMember(NewVersion version, Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
         this.version = version;
         this.details = details;
         this.join = join;
@@ -67,7 +67,7 @@ final class WaitingMember {
         return version;
     }
 
-    Deployment.Member details() {
+    Deployment.NewMember details() {
         return details;
     }
 
@@ -86,7 +86,7 @@ final class WaitingMember {
         return isFirst;
     }
 
-    /** Returns whether the client must be notified now that it waits. */
+    /** Returns whether the client is due for a notification that it is waiting. */
     synchronized boolean startNotification(long now) {
         if (NewVersion.isWithin(NOTIFICATION_NANOS, notifiedAt, now)) {
             return false;

@@ -2,6 +2,7 @@ package dev.topoxy.filters.description;
 
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -39,14 +40,19 @@ public final class InternalTopics {
         return topics.contains(topic);
     }
 
+    /** Returns the given topics without the internal ones, in the same order. */
+    public List<String> excludeFrom(Collection<String> names) {
+        return names.stream().filter(name -> !contains(name)).toList();
+    }
+
     /** Returns all internal topics in no particular order. */
     public Collection<String> all() {
         return Set.copyOf(topics);
     }
 
     /**
-     * Returns the name of a store's changelog topic. An id that is too long for any topic is cut off, because a client
-     * could otherwise make the proxy copy 32 KB for each of thousands of stores.
+     * Returns the name of a store's changelog topic. An id that is too long for any topic is truncated, because a
+     * client could otherwise make the proxy copy 32 KB for each of thousands of stores.
      */
     public static String changelog(String applicationId, String store) {
         String prefix = applicationId.substring(0, Math.min(applicationId.length(), MAX_TOPIC_CHARS));

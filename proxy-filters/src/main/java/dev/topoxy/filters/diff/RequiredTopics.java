@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology
 
 /**
  * Finds topics that keep a new version from running. Kafka Streams stops if an input topic is missing, if an existing
- * internal topic has the wrong number of partitions, or if the numbers of joined topics differ.
+ * internal topic has the wrong number of partitions, or if joined topics have different partition counts.
  */
 public final class RequiredTopics {
 
@@ -31,8 +31,8 @@ public final class RequiredTopics {
      * Creates the topics of a new version.
      *
      * @param joining the topology in the join request of a member with the new version
-     * @param partitions the numbers of partitions of {@link #names(Topology)}. The number is 0 if a topic does not
-     *     exist. Topics with an unknown number are missing.
+     * @param partitions the partition counts of {@link #names(Topology)}. The number is 0 if a topic does not
+     *     exist. Topics with an unknown number are omitted.
      */
     public RequiredTopics(Topology joining, Map<String, Integer> partitions) {
         this.joining = joining;
@@ -55,29 +55,29 @@ public final class RequiredTopics {
     }
 
     /** Returns the reasons why the new version cannot run. */
-    public List<Consequence> obstacles() {
-        List<Consequence> obstacles = new ArrayList<>();
+    public List<Consequence> blockers() {
+        List<Consequence> blockers = new ArrayList<>();
         Map<String, Integer> needed = neededPartitions();
         for (Subtopology subtopology : joining.subtopologies()) {
             for (String topic : subtopology.sourceTopics()) {
                 if (partitions.getOrDefault(topic, 1) == 0) {
-                    obstacles.add(new Consequence(
+                    blockers.add(new Consequence(
                             Severity.IMPOSSIBLE,
                             name(topic) + " does not exist",
                             "The new version reads this topic. Create it before you deploy."));
                 }
             }
             for (CopartitionGroup group : subtopology.copartitionGroups()) {
-                compareJoined(subtopology, group).ifPresent(obstacles::add);
+                compareJoined(subtopology, group).ifPresent(blockers::add);
             }
             for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
-                compare(topic.name(), needed, "repartition operator").ifPresent(obstacles::add);
+                compare(topic.name(), needed, "repartition operator").ifPresent(blockers::add);
             }
             for (TopicInfo topic : subtopology.stateChangelogTopics()) {
-                compare(topic.name(), needed, "store").ifPresent(obstacles::add);
+                compare(topic.name(), needed, "store").ifPresent(blockers::add);
             }
         }
-        return obstacles;
+        return blockers;
     }
 
     /** Compares the input topics of a join. The broker adapts repartition topics to them. */
@@ -122,9 +122,9 @@ public final class RequiredTopics {
     }
 
     /**
-     * Returns the numbers of partitions that the broker requires for internal topics. The number is 0 if it is
-     * uncertain. That is the case for repartition topics before and after a join, because the broker adapts the numbers
-     * of joined topics to each other.
+     * Returns the partition counts that the broker requires for internal topics. The number is 0 if it is uncertain.
+     * That is the case for repartition topics before and after a join, because the broker aligns the partition counts
+     * of joined topics.
      */
     private Map<String, Integer> neededPartitions() {
         Map<String, Integer> needed = new HashMap<>();

@@ -1,10 +1,10 @@
 package dev.topoxy.filters.plugin;
 
-import dev.topoxy.filters.push.Backoff;
 import dev.topoxy.filters.push.DescriptionTracker;
 import dev.topoxy.filters.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.push.DescriptionTracker.Status;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.store.TopologyHistory;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +86,7 @@ final class KafkaPluginService implements TopologyDescriptionService {
                 .whenComplete((description, failure) -> {
                     if (description != null) {
                         tracker.found(topology.groupId(), topology.id());
-                    } else if (!PluginFailures.neverCalled(failure)) {
+                    } else if (!PluginFailures.wasNotCalled(failure)) {
                         tracker.missing(topology.groupId(), topology.id());
                     }
                 });

@@ -4,6 +4,7 @@ import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +194,7 @@ public final class DescriptionTracker {
      *
      * @return false if the group is no longer tracked, so the stored description has no owner
      */
-    public boolean inDoubt(String groupId) {
+    public boolean invalidate(String groupId) {
         return change(groupId, known -> known.with(afterChange()));
     }
 

@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the last distinct descriptions of each group as one {@link GroupDocument}. This class keeps a
  * {@link GroupSummary} of each group in memory, which lets it respond to heartbeats without I/O. A subclass stores the
  * documents. All memory comes from the heap share of stores. When the share is full, pushes fail with
- * {@link StoreFullException} and stored descriptions stay.
+ * {@link StoreFullException} and stored descriptions are kept.
  *
  * <p>{@link #put}, {@link #delete} and {@link #fetch} may block, but must complete. This class never calls them
  * concurrently for one group. A subclass reports changes that others make to the store with {@link #register} and
@@ -50,14 +48,6 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     /** Heap bytes of a call that waits until the store has been read, excluding the group id. */
     private static final int BYTES_PER_WAITING_CALL = 1_000;
-
-    /**
-     * Maximum number of groups that a sweep updates or expires at the same time. Limits the memory of a sweep over
-     * thousands of groups.
-     */
-    private static final int MAX_CONCURRENT_CHANGES = 100;
-
-    private static final int SWEEP_TIMEOUT_SECONDS = 10;
 
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
@@ -78,7 +68,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
     private final StoreMemory memory;
     private final SummaryIndex index;
     private final SerialExecutor executor = new SerialExecutor();
-    private final Semaphore sweeping = new Semaphore(MAX_CONCURRENT_CHANGES);
+    private final SweepThrottle throttle = new SweepThrottle();
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
     private final InstantSource wallClock;
     private volatile int history = DEFAULT_HISTORY;
@@ -115,7 +105,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     /**
      * Replaces the group's document. Completes when the new document is durable. If this fails, the previous document
-     * stays.
+     * is kept.
      */
     protected abstract CompletableFuture<Void> put(GroupDocument document);
 
@@ -234,7 +224,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
             before.ifPresent(document -> work.add(document.bytes()));
             GroupDocument after = before.map(document -> document.with(version, history))
                     .orElseGet(() -> GroupDocument.of(groupId, version))
-                    .fitting();
+                    .trimmed();
             if (reportsLocalChanges()) {
                 return put(after);
             }
@@ -283,14 +273,14 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         return limited(groupId, () -> ready().thenCompose(any -> call.get()));
     }
 
-    /** Starts a call that may have to wait until the store has been read. Fails if too many calls wait. */
+    /** Starts a call that may have to wait until the store has been read. Fails if too many calls are waiting. */
     private <T extends @Nullable Object> CompletableFuture<T> limited(
             String groupId, Supplier<CompletableFuture<T>> call) {
         if (isLoaded()) {
             return call.get();
         }
         long bytes = BYTES_PER_WAITING_CALL + (long) Character.BYTES * groupId.length();
-        if (!memory.tryWork(bytes)) {
+        if (!memory.tryAcquireForWork(bytes)) {
             return CompletableFuture.failedFuture(memory.full(bytes));
         }
         return call.get().whenComplete((result, failure) -> memory.release(bytes));
@@ -312,7 +302,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         });
     }
 
-    /** Requests the newest description again after it was altered in the store. The rest of the history stays. */
+    /** Requests the newest description again after it was altered in the store. The rest of the history is kept. */
     private void requestAgain(String groupId, DamagedDocumentException damage) {
         warnings.warn(
                 "altered",
@@ -362,7 +352,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
     protected final CompletableFuture<Void> expire(String groupId) {
         Optional<GroupSummary> known = index.find(groupId);
         if (known.isPresent() && isExpired(known.get())) {
-            return paced(() -> remove(groupId));
+            return throttle.run(() -> remove(groupId));
         }
         boolean unused = known.map(this::register).orElse(false);
         return CompletableFuture.completedFuture(null);
@@ -402,22 +392,9 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         if (isOutdated) {
             logFailure(
                     "store the time of a group's last heartbeat",
-                    paced(() -> executor.submit(
+                    throttle.run(() -> executor.submit(
                             groupId, () -> touch(groupId, seen).thenRun(() -> updateLastSeen(groupId, seen)))));
         }
-    }
-
-    /** Runs one change of a sweep. If too many are in progress, blocks for a limited time first. */
-    private CompletableFuture<Void> paced(Supplier<CompletableFuture<Void>> change) {
-        try {
-            if (!sweeping.tryAcquire(SWEEP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                return CompletableFuture.failedFuture(new TimeoutException("the store is too slow"));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return CompletableFuture.failedFuture(e);
-        }
-        return change.get().whenComplete((done, failure) -> sweeping.release());
     }
 
     /** Logs a failed change of a sweep. A later sweep retries it. */

@@ -8,6 +8,7 @@ import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.push.DescriptionTracker.Status;
+import dev.topoxy.filters.retry.Backoff;
 import dev.topoxy.filters.testplugins.ManualClock;
 import java.util.ArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -53,7 +54,7 @@ class DescriptionTrackerTest {
         markMissing();
         tracker.rejected("g", FIRST);
         tracker.stored("g", FIRST);
-        tracker.inDoubt("g");
+        tracker.invalidate("g");
         markMissing();
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.ASK);
     }
