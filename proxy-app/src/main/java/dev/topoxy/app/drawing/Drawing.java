@@ -105,7 +105,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param layoutMemory receives the total number of bytes that ELK needs for its next step; may throw to stop it
      */
     public static Drawing of(Diagram diagram, String applicationId, LongConsumer memory, LongConsumer layoutMemory) {
-        return new DrawingBuilder(diagram, applicationId).build(memory, layoutMemory);
+        return new DrawingBuilder(diagram, applicationId, memory).build(layoutMemory);
     }
 
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */

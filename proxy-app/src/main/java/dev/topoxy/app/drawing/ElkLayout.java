@@ -2,6 +2,7 @@ package dev.topoxy.app.drawing;
 
 import dev.topoxy.app.drawing.Graph.Box;
 import dev.topoxy.app.drawing.Graph.Link;
+import dev.topoxy.app.drawing.Graph.Port;
 import dev.topoxy.app.drawing.Graph.Text;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,9 +70,7 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
     private final List<ElkNode> frames = new ArrayList<>();
     private final List<ElkNode> boxes = new ArrayList<>();
     private final List<ElkEdge> links = new ArrayList<>();
-    private final Map<End, ElkPort> ports = new HashMap<>();
-
-    private record End(int box, PortSide side, int x, int y) {}
+    private final Map<Port, ElkPort> ports = new HashMap<>();
 
     /** Stops a layout that needs too much time or memory. ELK asks for a monitor before each of its steps. */
     private static final class Limits extends NullElkProgressMonitor {
@@ -156,7 +155,7 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
             boxes.add(node);
         }
         for (Link link : graph.links()) {
-            links.add(link(link, graph.boxes().get(link.from()), graph.boxes().get(link.to())));
+            links.add(link(link));
         }
         ElkGraphTransformer transformer = new ElkGraphTransformer();
         LGraph layered = transformer.importGraph(root);
@@ -194,13 +193,9 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
     }
 
     /** Creates the edge of a link. The edge of a link that closes a loop has the opposite direction. */
-    private ElkEdge link(Link link, Box from, Box to) {
-        ElkPort start = switch (link.exit()) {
-            case BOTTOM -> port(link.from(), PortSide.SOUTH, from.linkX(), from.height());
-            case LEFT -> port(link.from(), PortSide.WEST, 0, link.exitY());
-            case RIGHT -> port(link.from(), PortSide.EAST, from.width(), link.exitY());
-        };
-        ElkPort end = port(link.to(), PortSide.NORTH, to.linkX() + link.entry(), 0);
+    private ElkEdge link(Link link) {
+        ElkPort start = port(link.from());
+        ElkPort end = port(link.to());
         ElkEdge edge =
                 link.upwards() ? ElkGraphUtil.createSimpleEdge(end, start) : ElkGraphUtil.createSimpleEdge(start, end);
         if (link.text() != Text.NONE) {
@@ -213,13 +208,21 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
         return edge;
     }
 
-    private ElkPort port(int box, PortSide side, int x, int y) {
-        return ports.computeIfAbsent(new End(box, side, x, y), first -> {
-            ElkPort port = ElkGraphUtil.createPort(boxes.get(box));
-            port.setLocation(x, y);
-            port.setProperty(LayeredOptions.PORT_SIDE, side);
-            return port;
+    private ElkPort port(Port port) {
+        ElkNode box = boxes.get(port.box());
+        return ports.computeIfAbsent(port, first -> switch (port.side()) {
+            case TOP -> createPort(box, PortSide.NORTH, port.offset(), 0);
+            case BOTTOM -> createPort(box, PortSide.SOUTH, port.offset(), box.getHeight());
+            case LEFT -> createPort(box, PortSide.WEST, 0, port.offset());
+            case RIGHT, LEFT_OR_RIGHT -> createPort(box, PortSide.EAST, box.getWidth(), port.offset());
         });
+    }
+
+    private static ElkPort createPort(ElkNode box, PortSide side, double x, double y) {
+        ElkPort port = ElkGraphUtil.createPort(box);
+        port.setLocation(x, y);
+        port.setProperty(LayeredOptions.PORT_SIDE, side);
+        return port;
     }
 
     private Layout result(ElkNode root, Graph graph) {

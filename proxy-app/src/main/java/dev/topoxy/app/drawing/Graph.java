@@ -14,19 +14,33 @@ public record Graph(int frames, List<Box> boxes, List<Link> links) {
     static final int NO_FRAME = -1;
 
     /**
-     * A box. Links enter it at the top and leave it at the bottom.
+     * A box.
      *
      * @param frame number of its frame, or {@link #NO_FRAME}
-     * @param linkX distance between the left side of the box and its links
      * @param first whether the box must be at the top of its frame
      */
-    public record Box(int frame, int width, int height, int linkX, boolean first) {}
+    public record Box(int frame, int width, int height, boolean first) {}
 
-    /** The side of a box at which a link leaves it. */
-    public enum Exit {
+    /** A side of a box. */
+    public enum Side {
+        TOP,
         BOTTOM,
         LEFT,
-        RIGHT
+        RIGHT,
+        /** The side that faces the other end of the link. */
+        LEFT_OR_RIGHT
+    }
+
+    /**
+     * The place where a link touches a box.
+     *
+     * @param offset distance from the left or upper end of the side
+     */
+    public record Port(int box, Side side, int offset) {
+
+        Port onBox(int other) {
+            return new Port(other, side, offset);
+        }
     }
 
     /** The end of a link at which space for a short text is needed. */
@@ -39,11 +53,14 @@ public record Graph(int frames, List<Box> boxes, List<Link> links) {
     /**
      * A link between two different boxes.
      *
-     * @param exitY distance between the top of the first box and the link, if the link leaves it at a side
-     * @param entry distance between the link's end and {@code linkX} of the second box
      * @param upwards whether the second box should be above the first one, because the link closes a loop
      */
-    public record Link(int from, int to, Exit exit, int exitY, int entry, boolean upwards, Text text) {}
+    public record Link(Port from, Port to, boolean upwards, Text text) {
+
+        Link between(Port start, Port end) {
+            return new Link(start, end, upwards, text);
+        }
+    }
 
     public Graph {
         boxes = List.copyOf(boxes);

@@ -1,12 +1,14 @@
 package dev.topoxy.app.drawing;
 
 import dev.topoxy.app.drawing.Graph.Box;
-import dev.topoxy.app.drawing.Graph.Exit;
 import dev.topoxy.app.drawing.Graph.Link;
+import dev.topoxy.app.drawing.Graph.Port;
+import dev.topoxy.app.drawing.Graph.Side;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,42 +75,43 @@ final class GraphLayout {
     private static Layout layOut(Graph part, LongConsumer memory) {
         Layout draft = ElkLoader.newLayout().apply(part, memory);
         List<Link> links = new ArrayList<>(part.links());
-        Map<Integer, List<Integer>> entering = new TreeMap<>();
+        Map<Port, List<Integer>> entering = new HashMap<>();
         for (int i = 0; i < links.size(); i++) {
             Link link = links.get(i);
-            if (link.exit() == Exit.BOTTOM) {
+            Port from = link.from();
+            if (from.side() == Side.BOTTOM) {
                 entering.computeIfAbsent(link.to(), first -> new ArrayList<>()).add(i);
-            } else if (middle(part, draft, link.to()) < middle(part, draft, link.from())) {
-                links.set(i, new Link(link.from(), link.to(), Exit.LEFT, link.exitY(), 0, link.upwards(), link.text()));
+            } else if (from.side() == Side.LEFT_OR_RIGHT && leadsLeft(link, draft)) {
+                links.set(i, link.between(new Port(from.box(), Side.LEFT, from.offset()), link.to()));
             }
         }
-        entering.forEach((box, numbers) -> separate(numbers, part.boxes().get(box), draft, links));
+        entering.forEach((port, numbers) -> separate(numbers, port, draft, links));
         return links.equals(part.links())
                 ? draft
                 : ElkLoader.newLayout().apply(new Graph(part.frames(), part.boxes(), links), memory);
     }
 
-    private static int middle(Graph graph, Layout layout, int box) {
-        return layout.boxes().get(box).x() + graph.boxes().get(box).linkX();
+    private static boolean leadsLeft(Link link, Layout layout) {
+        List<Area> boxes = layout.boxes();
+        return boxes.get(link.to().box()).middleX() < boxes.get(link.from().box()).middleX();
     }
 
     /**
      * Lets links enter a box side by side. If links overlapped at both ends, it would be unclear which boxes they
      * connect.
      */
-    private static void separate(List<Integer> entering, Box box, Layout draft, List<Link> links) {
+    private static void separate(List<Integer> entering, Port port, Layout draft, List<Link> links) {
         int count = entering.size();
-        double distance = Math.min(ENTRY_DISTANCE, (2.0 * box.linkX() - 2 * ENTRY_MARGIN) / count);
+        int toCorner = Math.min(port.offset(), draft.boxes().get(port.box()).width() - port.offset());
+        double distance = Math.min(ENTRY_DISTANCE, 2.0 * (toCorner - ENTRY_MARGIN) / count);
         entering.sort(Comparator.comparingInt(number -> {
             List<Point> points = draft.links().get(number);
             return points.get(Math.max(0, points.size() - 3)).x();
         }));
         for (int i = 0; i < count; i++) {
             Link link = links.get(entering.get(i));
-            int entry = (int) Math.round((i - (count - 1) / 2.0) * distance);
-            links.set(
-                    entering.get(i),
-                    new Link(link.from(), link.to(), link.exit(), link.exitY(), entry, link.upwards(), link.text()));
+            int offset = port.offset() + (int) Math.round((i - (count - 1) / 2.0) * distance);
+            links.set(entering.get(i), link.between(link.from(), new Port(port.box(), port.side(), offset)));
         }
     }
 
@@ -122,7 +125,7 @@ final class GraphLayout {
             }
         }
         for (Link link : graph.links()) {
-            parents[root(parents, frames + link.from())] = root(parents, frames + link.to());
+            parents[root(parents, frames + link.from().box())] = root(parents, frames + link.to().box());
         }
         Map<Integer, Part> parts = new TreeMap<>();
         for (int i = 0; i < parents.length; i++) {
@@ -134,7 +137,7 @@ final class GraphLayout {
             }
         }
         for (int i = 0; i < graph.links().size(); i++) {
-            int root = root(parents, frames + graph.links().get(i).from());
+            int root = root(parents, frames + graph.links().get(i).from().box());
             parts.getOrDefault(root, new Part()).links.add(i);
         }
         return List.copyOf(parts.values());
@@ -161,19 +164,13 @@ final class GraphLayout {
                                 box.frame() == Graph.NO_FRAME ? Graph.NO_FRAME : frames[box.frame()],
                                 box.width(),
                                 box.height(),
-                                box.linkX(),
                                 box.first()))
                         .toList(),
                 part.links.stream()
                         .map(number -> graph.links().get(number))
-                        .map(link -> new Link(
-                                boxes[link.from()],
-                                boxes[link.to()],
-                                link.exit(),
-                                link.exitY(),
-                                link.entry(),
-                                link.upwards(),
-                                link.text()))
+                        .map(link -> link.between(
+                                link.from().onBox(boxes[link.from().box()]),
+                                link.to().onBox(boxes[link.to().box()])))
                         .toList());
     }
 
@@ -217,16 +214,12 @@ final class GraphLayout {
                 boxes[next.part.boxes.get(i)] = layout.boxes().get(i).moved(x, y);
             }
             for (int i = 0; i < next.part.links.size(); i++) {
-                routes.set(next.part.links.get(i), moved(layout.links().get(i), x, y));
+                routes.set(next.part.links.get(i), Point.moved(layout.links().get(i), x, y));
             }
             width = Math.max(width, x + layout.width());
             height = Math.max(height, y + layout.height());
             y += layout.height() + GAP;
         }
         return new Layout(width, height, Arrays.asList(frames), Arrays.asList(boxes), routes);
-    }
-
-    private static List<Point> moved(List<Point> points, int right, int down) {
-        return points.stream().map(point -> point.moved(right, down)).toList();
     }
 }

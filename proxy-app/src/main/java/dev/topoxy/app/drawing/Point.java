@@ -1,9 +1,13 @@
 package dev.topoxy.app.drawing;
 
+import java.util.List;
+
 /** A position in a drawing. */
 public record Point(int x, int y) {
 
-    Point moved(int right, int down) {
-        return new Point(x + right, y + down);
+    static List<Point> moved(List<Point> points, int right, int down) {
+        return points.stream()
+                .map(point -> new Point(point.x + right, point.y + down))
+                .toList();
     }
 }

@@ -14,6 +14,7 @@ import dev.topoxy.app.groups.TopologyDiagram;
 import dev.topoxy.app.text.TextOutput;
 import dev.topoxy.testkit.RandomTopology;
 import dev.topoxy.testkit.Topologies;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Produced;
@@ -157,6 +159,46 @@ class DrawingTest {
                                     .area()
                                     .y()));
         }
+    }
+
+    private static void assertStoresAreBetweenTheirUsers(StreamsBuilder join, int stores) {
+        Drawing drawing = draw(join.build());
+        assertIsReadable(drawing);
+        assertThat(drawing.shapes())
+                .filteredOn(shape -> shape.kind() == Drawing.Kind.STORE)
+                .hasSize(stores)
+                .allSatisfy(store -> assertThat(drawing.edges())
+                        .filteredOn(edge -> edge.to().equals(store.id()))
+                        .extracting(edge -> edge.points().get(edge.points().size() - 1).x())
+                        .as("ends of the lines to %s", store.name())
+                        .containsOnly(store.area().x(), store.area().right()));
+    }
+
+    @Test
+    void the_stores_of_a_join_of_streams_are_between_its_sides() {
+        StreamsBuilder builder = new StreamsBuilder();
+        JoinWindows window = JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofMinutes(1));
+        builder.stream("orders", TEXT)
+                .selectKey((key, order) -> order)
+                .outerJoin(builder.stream("payments", TEXT), (order, payment) -> order, window)
+                .to("paid");
+        assertStoresAreBetweenTheirUsers(builder, 3);
+    }
+
+    @Test
+    void the_stores_of_a_join_of_tables_are_between_its_sides() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.table("customers", TEXT).join(builder.table("addresses", TEXT), String::concat);
+        assertStoresAreBetweenTheirUsers(builder, 2);
+    }
+
+    @Test
+    void the_store_of_a_table_is_between_the_table_and_the_stream_that_joins_it() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("orders", TEXT)
+                .join(builder.table("customers", TEXT), (order, customer) -> order)
+                .to("joined");
+        assertStoresAreBetweenTheirUsers(builder, 1);
     }
 
     @Test
