@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.Browser;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
+import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The drawing of a topology. */
@@ -80,6 +84,27 @@ abstract class DrawingCases extends PageCases {
         assertThat(strokes).as("the outline, and the text above it").hasSize(2);
         assertThat(strokes.get(0).textValue()).startsWith("rgb");
         assertThat(strokes.get(1).textValue()).isEqualTo("none");
+        assertQuiet();
+    }
+
+    @Test
+    void a_drawing_is_marked_as_out_of_date_if_a_later_description_was_rejected() throws IOException {
+        try (RawClient client = shop.connect()) {
+            RawMember member = RawMember.of(client, "outgrown", "member");
+            member.join("orders");
+            member.push("orders");
+            open(application("outgrown", ""));
+            awaitText(".drawing .topic", "orders");
+            assertThat(count(".notice")).isZero();
+
+            String[] tooManyTopics =
+                    IntStream.range(0, 1_800).mapToObj("%0200d"::formatted).toArray(String[]::new);
+            member.push(tooManyTopics);
+            awaitText(".notice", "This topology may be out of date.");
+            assertThat(text(".notice")).contains("is larger than");
+            browser.screenshot(PICTURES.resolve("out-of-date.png"));
+            member.leave();
+        }
         assertQuiet();
     }
 

@@ -3,6 +3,7 @@ package dev.topoxy.page;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.StreamsApp;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,6 +135,11 @@ final class RunningShop implements AutoCloseable {
     void stop(StreamsApp application) {
         applications.remove(application);
         application.close();
+    }
+
+    /** Opens a Kafka connection to the proxy. */
+    RawClient connect() throws IOException {
+        return RawClient.connect(proxy.bootstrap());
     }
 
     /** Returns the address of the web page. */

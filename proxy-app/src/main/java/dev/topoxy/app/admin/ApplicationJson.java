@@ -188,6 +188,7 @@ final class ApplicationJson {
                 .with(
                         "topics",
                         topics(description).entrySet().stream().map(topic -> topic(topic.getKey(), topic.getValue())))
+                .with("descriptionRejected", applications.groups().rejection(application.name()))
                 .with("nodes", nodes())
                 .with("stores", stores())
                 .with("taskStates", taskStates())

@@ -138,6 +138,11 @@ public final class GroupCatalog {
                 view.flatMap(GroupView::partialTopology)));
     }
 
+    /** Returns why the latest description of a group was rejected, if it was. Does not block. */
+    public Optional<String> rejection(String id) {
+        return registry.view(id).flatMap(GroupView::rejection);
+    }
+
     /** Returns the new version of a group that waits to be deployed or has failed, if there is one. Does not block. */
     public Optional<Deployment> deployment(String id) {
         return deployments.apply(id);

@@ -79,12 +79,12 @@ function NoDrawing({source, group, revision}) {
     </div>`;
 }
 
-/** Explains why the drawing contains only topics and subtopologies. */
-function PartialNotice({reason}) {
+/** Explains why the drawing is incomplete or may be out of date. */
+function Notice({state, title, reason}) {
   return html`
-    <p class="notice">
-      <${Mark} state="unknown" decorative />
-      <span><b>Only topics and subtopologies are known.</b> <${Sentence} text=${reason} /></span>
+    <p class="notice" role="status">
+      <${Mark} state=${state} decorative />
+      <span><b>${title}</b> <${Sentence} text=${reason} /></span>
     </p>`;
 }
 
@@ -131,7 +131,11 @@ export function Topology({cluster, app, params}) {
     </div>`;
   return html`
     <${Problems} app=${app} cluster=${cluster} selected=${selected} />
-    ${drawing?.partial && html`<${PartialNotice} reason=${drawing.reason} />`}
+    ${drawing?.partial && html`
+      <${Notice} state="unknown" title="Only topics and subtopologies are known." reason=${drawing.reason} />`}
+    ${app.version !== undefined && app.descriptionRejected !== undefined && html`
+      <${Notice} state="warning" title="This topology may be out of date."
+          reason=${'The latest description was rejected: ' + app.descriptionRejected} />`}
     <${Main} class="topology">
       <div class="view-switch" role="group" aria-label="View">
         <button type="button" aria-pressed=${String(outlined)}
