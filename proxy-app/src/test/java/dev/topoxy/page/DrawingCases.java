@@ -68,22 +68,72 @@ abstract class DrawingCases extends PageCases {
         assertQuiet();
     }
 
-    @Test
-    void an_exported_drawing_is_readable_in_programs_that_paint_outlines_last() {
+    /** Exports the drawing of the shop, and keeps the downloaded file in {@code window.saved}. */
+    private void export(String format) {
         open(application("shop", ""));
         awaitCount(4, ".frame-title .title");
-        browser.evaluate("HTMLAnchorElement.prototype.click = () => {};"
-                + " URL.createObjectURL = blob => {window.saved = blob; return 'blob:';};"
-                + " document.querySelector('.menu button').click();0");
+        browser.evaluate("""
+                const files = new Map();
+                URL.createObjectURL = (create => file => {
+                  const url = create(file);
+                  files.set(url, file);
+                  return url;
+                })(URL.createObjectURL);
+                HTMLAnchorElement.prototype.click = function () {
+                  window.saved = new File([files.get(this.href)], this.download);
+                };
+                document.querySelector('.menu button').click();
+                """);
         awaitCount(2, ".menu-items button");
-        browser.evaluate("document.querySelector('.menu-items button').click()");
+        browser.evaluate("[...document.querySelectorAll('.menu-items button')]"
+                + ".find(item => item.textContent.startsWith('" + format + "')).click()");
         browser.await("window.saved !== undefined");
+    }
+
+    @Test
+    void a_drawing_is_exported_as_PNG_at_twice_its_size_in_the_colors_of_the_page() {
+        browser.emulateScreen(1440, 900, true);
+        export("PNG");
+        assertThat(browser.evaluate("saved.name").textValue()).isEqualTo("shop-topology.png");
+        assertThat(browser.evaluate("saved.slice(1, 4).text()").textValue()).isEqualTo("PNG");
+        JsonNode colors = browser.evaluate("""
+                createImageBitmap(saved).then(image => {
+                  const steps = document.querySelector('.drawing .steps .shape');
+                  const {x, y} = steps.getBBox();
+                  const pixel = new OffscreenCanvas(1, 1).getContext('2d');
+                  pixel.drawImage(image, -2 * (x + 4), -2 * (y + 15));
+                  const rgb = pixel.getImageData(0, 0, 1, 1).data.slice(0, 3);
+                  return {image: `rgb(${rgb.join(', ')})`, page: getComputedStyle(steps).fill};
+                })
+                """);
+        assertThat(colors.required("image")).isEqualTo(colors.required("page"));
+        assertQuiet();
+    }
+
+    @Test
+    void an_exported_drawing_is_readable_in_programs_that_paint_outlines_last() {
+        export("SVG");
         JsonNode strokes = browser.evaluate("window.saved.text().then(text =>"
                 + " [...new DOMParser().parseFromString(text, 'image/svg+xml').querySelectorAll('text')]"
                 + ".filter(each => each.textContent === 'Subtopology 0').map(each => each.getAttribute('stroke')))");
         assertThat(strokes).as("the outline, and the text above it").hasSize(2);
         assertThat(strokes.get(0).textValue()).startsWith("rgb");
         assertThat(strokes.get(1).textValue()).isEqualTo("none");
+        assertQuiet();
+    }
+
+    @Test
+    void without_a_description_only_topics_and_subtopologies_are_drawn() throws IOException {
+        try (RawClient client = shop.connect()) {
+            RawMember member = RawMember.older(client, "legacy", "member");
+            member.join("orders");
+            open(application("legacy", ""));
+            awaitText(".drawing .topic", "orders");
+            assertThat(text(".drawing .steps")).isEqualTo("steps not reported");
+            assertThat(text(".notice")).contains("Only topics and subtopologies are known.", "older than 4.4");
+            browser.screenshot(PICTURES.resolve("no-description.png"));
+            member.leave();
+        }
         assertQuiet();
     }
 
