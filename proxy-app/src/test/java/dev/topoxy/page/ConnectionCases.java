@@ -45,16 +45,10 @@ abstract class ConnectionCases extends PageCases {
                   }
                   return send(path, options);
                 })(window.fetch);
-                window.setHidden = value => {
-                  Object.defineProperty(document, 'hidden', {value, configurable: true});
-                  document.dispatchEvent(new Event('visibilitychange'));
-                };
                 location.hash = '#/empty';
                 """);
         awaitText(".message", "No applications yet");
-        browser.evaluate("setHidden(true)");
-        browser.await("connections.every(signal => signal.aborted)");
-        browser.evaluate("setHidden(false)");
+        browser.whileHidden(() -> browser.await("connections.every(signal => signal.aborted)"));
         browser.await("connections.some(signal => !signal.aborted)");
         assertQuiet();
     }

@@ -25,16 +25,11 @@ abstract class OverviewCases extends PageCases {
     }
 
     @Test
-    void numbers_are_lower_bounds_if_some_instances_use_another_proxy() {
+    void numbers_are_lower_bounds_if_some_instances_do_not_use_the_proxy() {
         open("");
-        String properties = """
-                {cluster: 'prod-eu', route: {params: {}}, live: {data: {
-                  total: 1, complete: true, counts: {healthy: 1},
-                  applications: [{
-                    application: 'shop', status: 'healthy', problems: [],
-                    lag: 412, partial: true, instances: {seen: 9, total: 12}}]}}}
-                """;
-        assertThat(rendered("views/overview.js", "Overview", properties)).contains("412+", "9 of 12 seen");
+        String row = "tr:has([href$=\"/web-stats\"])";
+        awaitText(row, "1 of 2 seen");
+        awaitText(row + " .lag", "+");
         assertQuiet();
     }
 

@@ -2,6 +2,7 @@ package dev.topoxy.page;
 
 import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.nio.file.Path;
@@ -31,7 +32,13 @@ class PageIT {
         Optional<Browser> started = Browser.start(directory);
         Assumptions.assumeTrue(started.isPresent(), "no Chromium on this machine");
         browser = started.get();
-        shop = RunningShop.open(SharedBrokers.of(KafkaArtifacts.V4_3), directory, 8);
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+        shop = RunningShop.open(cluster, directory, 8);
+        // The first instance bypasses the proxy. It has joined before the proxy counts the instances.
+        Map<String, String> direct = Map.of("bootstrap.servers", cluster.bootstrap());
+        shop.start("web-stats", "web-stats-0", ShopTopologies.copy("clicks", "visits"), direct)
+                .awaitRunning();
+        shop.start("web-stats", "web-stats-1", ShopTopologies.copy("clicks", "visits"), Map.of());
         shop.startShop(0, false);
         shop.startShop(1, false);
         invoices = shop.start("invoices", "invoices-0", ShopTopologies.copy("enriched-orders", "invoices"), Map.of());

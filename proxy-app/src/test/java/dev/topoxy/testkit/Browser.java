@@ -186,6 +186,18 @@ public final class Browser implements AutoCloseable {
                 .until(() -> evaluate("Boolean(" + expression + ")").booleanValue());
     }
 
+    /** Runs an action while another tab is in front of the page. */
+    public void whileHidden(Runnable action) {
+        JsonNode tab = call("", "Target.createTarget", Map.of("url", "about:blank"));
+        try {
+            await("document.hidden");
+            action.run();
+        } finally {
+            call("", "Target.closeTarget", Map.of("targetId", tab.required("targetId")));
+            call("Page.bringToFront", Map.of());
+        }
+    }
+
     /** Presses and releases a key, such as {@code a}, {@code Enter} or {@code ArrowDown}. */
     public void press(String key) {
         String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
