@@ -38,6 +38,6 @@ export function wrap(text, width, font) {
     return [safe];
   }
   const breaks = [...safe.matchAll(/[-._ ]/g)].map(match => match.index + 1).filter(at => textWidth(safe.slice(0, at), font) <= width);
-  const at = breaks.at(-1) ?? 0;
+  const at = breaks.find(at => textWidth(safe.slice(at), font) <= width) ?? breaks.at(-1) ?? 0;
   return at === 0 ? [shorten(safe, width, font)] : [safe.slice(0, at), shorten(safe.slice(at), width, font)];
 }

@@ -47,6 +47,7 @@ export function Topic({shape, note, selected}) {
   const left = x + 17;
   const nameLeft = left + (internal || change ? 15 : 0);
   const text = shorten(label, x + width - 14 - nameLeft, '600 13px');
+  const nameY = note.note ? y + 17 : y + height / 2 + 4.5;
   const noteLeft = left + (note.growing ? 11 : 0);
   const used = Math.max(nameLeft + textWidth(text, '600 13px'), noteLeft + textWidth(note.note ?? '', '600 12px'));
   return html`
@@ -55,10 +56,10 @@ export function Topic({shape, note, selected}) {
       ${note.tone === 'critical' && html`
         <rect class="glow" x=${x - 5} y=${y - 5} width=${width + 10} height=${height + 10} rx=${height / 2 + 5} />`}
       <rect class="shape" x=${x} y=${y} width=${width} height=${height} rx=${height / 2} />
-      ${change !== undefined ? html`<${Sign} change=${change} x=${left} y=${y + 13} />`
-        : internal && html`<path class="icon" transform="translate(${x + 16} ${y + 6.5})"
+      ${change !== undefined ? html`<${Sign} change=${change} x=${left} y=${nameY - 4} />`
+        : internal && html`<path class="icon" transform="translate(${x + 16} ${nameY - 10.5})"
             d=${stepIcon('repartition')} />`}
-      <text class="name" x=${nameLeft} y=${note.note ? y + 17 : y + height / 2 + 4.5}>${text}</text>
+      <text class="name" x=${nameLeft} y=${nameY}>${text}</text>
       ${note.growing && html`<path class="growing" d="M${left + 0.5} ${y + 30.5}l6-6m-4.6 0h4.6v4.6" />`}
       ${note.note && html`<text class="note" x=${noteLeft} y=${y + 31}>${note.note}</text>`}
       ${note.bars && html`<${PartitionBars} values=${note.bars} x=${x + width - 15} y=${y + 31}
