@@ -111,6 +111,9 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */
     public static void prepare() {
         LongConsumer unlimited = bytes -> {};
+        // Starts with ELK. If a drawing is requested meanwhile, its thread loads the other classes in parallel.
+        Graph.Box box = new Graph.Box(0, 1, 1, false);
+        GraphLayout.of(new Graph(1, List.of(box), List.of()), unlimited);
         Diagram diagram = new Diagram(unlimited);
         int topic = diagram.shape(shape(Diagram.Kind.REPARTITION_TOPIC, OptionalInt.empty()));
         for (String id : List.of("0", "1")) {
