@@ -20,12 +20,12 @@ import org.awaitility.Awaitility;
  */
 final class Screenshots {
 
-    private static final int PAYMENTS_PER_TICK = 40;
-    private static final Duration QUIET = Duration.ofMinutes(3);
+    private static final int PAYMENTS_PER_TICK = 20;
+    private static final Duration QUIET = Duration.ofMinutes(2);
     private static final Duration PROBLEM = Duration.ofMinutes(10);
 
     /** Time for one payment. At this speed, the application handles a quarter of the payments of the best customer. */
-    private static final long SLOW_PAYMENT_NANOS = 20_000_000;
+    private static final long SLOW_PAYMENT_NANOS = 40_000_000;
 
     private Screenshots() {}
 
@@ -40,14 +40,13 @@ final class Screenshots {
             System.out.println("The page is at " + shop.page());
             wait(QUIET);
             shop.slowDown(SLOW_PAYMENT_NANOS);
-            browser.emulateScreen(1280, 800, false);
+            browser.emulateScreen(1440, 900, false);
             browser.open(shop.page());
             Awaitility.await("problem of shop")
                     .atMost(PROBLEM)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> browser.evaluate("document.body.textContent.includes('payments is falling behind')")
                             .booleanValue());
-            wait(Duration.ofMinutes(1));
             photograph(browser, shop.page(), "overview", "", ".application-table");
             String topic = "#/prod-eu/applications/shop?node=t%3Apayments";
             photograph(browser, shop.page(), "topology", topic, ".chart canvas");
@@ -88,7 +87,7 @@ final class Screenshots {
             throws IOException {
         Path pictures = Workspace.module().resolveSibling("docs").resolve("images");
         for (boolean dark : new boolean[] {false, true}) {
-            browser.emulateScreen(1280, 800, dark);
+            browser.emulateScreen(1440, 900, dark);
             browser.open("about:blank");
             browser.open(page + place);
             browser.await("document.querySelector('" + ready + "')");
