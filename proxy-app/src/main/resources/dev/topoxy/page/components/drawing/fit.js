@@ -31,13 +31,14 @@ export function shorten(text, width, font) {
   return readable(safe, length + 1);
 }
 
-/** Breaks a name into at most two lines, after a separator if there is one. */
+/** Breaks a name into at most two lines, after the separator that is closest to its middle. */
 export function wrap(text, width, font) {
   const safe = readable(text);
   if (textWidth(safe, font) <= width) {
     return [safe];
   }
   const breaks = [...safe.matchAll(/[-._ ]/g)].map(match => match.index + 1).filter(at => textWidth(safe.slice(0, at), font) <= width);
-  const at = breaks.find(at => textWidth(safe.slice(at), font) <= width) ?? breaks.at(-1) ?? 0;
+  const offCenter = position => Math.abs(position - safe.length / 2);
+  const at = breaks.sort((one, other) => offCenter(one) - offCenter(other))[0] ?? 0;
   return at === 0 ? [shorten(safe, width, font)] : [safe.slice(0, at), shorten(safe.slice(at), width, font)];
 }
