@@ -30,6 +30,10 @@ abstract class OverviewCases extends PageCases {
         String row = "tr:has([href$=\"/web-stats\"])";
         awaitText(row, "1 of 2 seen");
         awaitText(row + " .lag", "+");
+        open(application("web-stats", ""));
+        awaitText(".drawing [data-id='t:clicks']", "+ behind");
+        open(RunningShop.CLUSTER + "/lineage");
+        awaitText(".drawing [data-id='a:web-stats']", "+ behind");
         assertQuiet();
     }
 

@@ -9,6 +9,11 @@ function isGrowing({lag = 0, lagPerMinute = 0}) {
   return lagPerMinute > Math.max(60, lag / 50);
 }
 
+/** Formats a lag. It is a lower bound if some instances of the application use another proxy. */
+function behind(lag, {partial}) {
+  return `${amount(lag)}${partial ? '+' : ''} behind`;
+}
+
 /** Returns the tasks of each subtopology, ordered by partition. */
 function tasksBySubtopology(app) {
   const tasks = new Map();
@@ -85,7 +90,7 @@ export class LiveNumbers {
     }
     return {
       tone: this.topicTone(name),
-      note: amount(topic.lag) + ' behind',
+      note: behind(topic.lag, this.app),
       growing: isGrowing(topic),
       bars: topic.partitions?.map(partition => partition.lag),
     };
@@ -189,7 +194,7 @@ export class LineageNotes {
         return {};
       }
       const note = app.instances.seen === 0 ? 'not running'
-        : app.lag === undefined ? 'not reported' : amount(app.lag) + ' behind';
+        : app.lag === undefined ? 'not reported' : behind(app.lag, app);
       return {note, status: app.status, tone: {critical: 'critical', warning: 'warning'}[app.status] ?? ''};
     }
     const {readers = []} = this.users.get(name) ?? {};
