@@ -63,6 +63,9 @@ abstract class VersionsCases extends PageCases {
         awaitCount(1, ".comparison .drawing .added");
         awaitCount(1, ".comparison .drawing .removed");
         browser.screenshot(PICTURES.resolve("deployment.png"));
+        browser.evaluate("navigator.clipboard.writeText = async text => window.copied = text;"
+                + " document.querySelector('.comparison-head button').click()");
+        browser.await("window.copied?.includes('region-counts must exist')");
         open(application("alerts", "/members"));
         awaitText(".instances .waiting", "Version 2, waiting");
 

@@ -93,11 +93,11 @@ function Consequences({list}) {
     </ul>`;
 }
 
-function CopyText({path}) {
+function CopyText({load}) {
   const [copied, setCopied] = useState(false);
   return html`
     <button class="button" type="button" onClick=${async () => {
-      await copy(await getText(path));
+      await copy(await load());
       setCopied(true);
     }}><${Icon} name="copy" /> ${copied ? 'Copied' : 'Copy as text'}</button>`;
 }
@@ -144,6 +144,9 @@ function Comparison({group, versions, from, to, app}) {
   const checked = from.number === app.version?.number ? to.planned?.consequences : undefined;
   const source = useJson(checked === undefined ? path : undefined, {revision: to.storedAt});
   const consequences = checked ?? source.data?.consequenceDetails;
+  const loadText = () => checked?.length > 0
+    ? checked.map(({title, text}) => `${title}. ${text}`).join('\n')
+    : getText(path.replace('/diff?', '/diff.txt?'));
   return html`
     <div class="comparison-head">
       <h2>What version ${to.number} changes</h2>
@@ -157,7 +160,7 @@ function Comparison({group, versions, from, to, app}) {
         <${Icon} name="chevronDown" />
       </label>
       <${Decision} allowed=${to.planned?.allowed} />
-      ${checked === undefined && html`<${CopyText} key=${path} path=${path.replace('/diff?', '/diff.txt?')} />`}
+      <${CopyText} key=${path} load=${loadText} />
     </div>
     <div class="card comparison">
       ${consequences === undefined ? html`<${NotLoaded} what="changes" source=${source} />` : html`<${Consequences}
