@@ -47,9 +47,9 @@ final class Screenshots {
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> browser.evaluate("document.body.textContent.includes('payments is falling behind')")
                             .booleanValue());
-            photograph(browser, shop.page(), "overview", "", ".application-table");
+            photograph(browser, shop.page(), "overview", 640, "", ".application-table");
             String topic = "#/prod-eu/applications/shop?node=t%3Apayments";
-            photograph(browser, shop.page(), "topology", topic, ".chart canvas");
+            photograph(browser, shop.page(), "topology", 900, topic, "body:has(.drawing .topic) .chart canvas");
             System.out.println("Renewed the pictures in docs/images.");
             if (keep) {
                 new CountDownLatch(1).await();
@@ -83,11 +83,11 @@ final class Screenshots {
         boolean unused = new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void photograph(Browser browser, String page, String name, String place, String ready)
+    private static void photograph(Browser browser, String page, String name, int height, String place, String ready)
             throws IOException {
         Path pictures = Workspace.module().resolveSibling("docs").resolve("images");
         for (boolean dark : new boolean[] {false, true}) {
-            browser.emulateScreen(1440, 900, dark);
+            browser.emulateScreen(1440, height, dark);
             browser.open("about:blank");
             browser.open(page + place);
             browser.await("document.querySelector('" + ready + "')");
