@@ -35,6 +35,21 @@ abstract class ConnectionCases extends PageCases {
     }
 
     @Test
+    void a_view_shows_placeholders_until_its_data_arrives() {
+        open("");
+        awaitCount(4, ".application-table tbody tr");
+        browser.evaluate("""
+                new MutationObserver(() => window.placeholder ??= document.querySelector('.skeleton')?.textContent)
+                  .observe(document.body, {childList: true, subtree: true});
+                location.hash = '#/empty';
+                """);
+        awaitText(".message", "No applications yet");
+        assertThat(browser.evaluate("window.placeholder").textValue()).contains("Loading");
+        assertThat(count(".skeleton")).isZero();
+        assertQuiet();
+    }
+
+    @Test
     void a_hidden_tab_has_no_connection() {
         open("");
         browser.evaluate("""
