@@ -49,7 +49,7 @@ final class Screenshots {
                             .booleanValue());
             photograph(browser, shop.page(), "overview", 640, "", ".application-table");
             String topic = "#/prod-eu/applications/shop?node=t%3Apayments";
-            photograph(browser, shop.page(), "topology", 900, topic, "body:has(.drawing .topic) .chart canvas");
+            photograph(browser, shop.page(), "topology", 1000, topic, "body:has(.drawing .topic) .chart canvas");
             System.out.println("Renewed the pictures in docs/images.");
             if (keep) {
                 new CountDownLatch(1).await();
