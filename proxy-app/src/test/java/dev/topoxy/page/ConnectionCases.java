@@ -35,6 +35,21 @@ abstract class ConnectionCases extends PageCases {
     }
 
     @Test
+    void a_view_shows_placeholders_until_its_data_arrives() {
+        open("");
+        awaitCount(4, ".application-table tbody tr");
+        browser.evaluate("""
+                new MutationObserver(() => window.placeholder ??= document.querySelector('.skeleton')?.textContent)
+                  .observe(document.body, {childList: true, subtree: true});
+                location.hash = '#/empty';
+                """);
+        awaitText(".message", "No applications yet");
+        assertThat(browser.evaluate("window.placeholder").textValue()).contains("Loading");
+        assertThat(count(".skeleton")).isZero();
+        assertQuiet();
+    }
+
+    @Test
     void a_hidden_tab_has_no_connection() {
         open("");
         browser.evaluate("""
@@ -45,16 +60,10 @@ abstract class ConnectionCases extends PageCases {
                   }
                   return send(path, options);
                 })(window.fetch);
-                window.setHidden = value => {
-                  Object.defineProperty(document, 'hidden', {value, configurable: true});
-                  document.dispatchEvent(new Event('visibilitychange'));
-                };
                 location.hash = '#/empty';
                 """);
         awaitText(".message", "No applications yet");
-        browser.evaluate("setHidden(true)");
-        browser.await("connections.every(signal => signal.aborted)");
-        browser.evaluate("setHidden(false)");
+        browser.whileHidden(() -> browser.await("connections.every(signal => signal.aborted)"));
         browser.await("connections.some(signal => !signal.aborted)");
         assertQuiet();
     }

@@ -105,12 +105,15 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param layoutMemory receives the total number of bytes that ELK needs for its next step; may throw to stop it
      */
     public static Drawing of(Diagram diagram, String applicationId, LongConsumer memory, LongConsumer layoutMemory) {
-        return new DrawingBuilder(diagram, applicationId).build(memory, layoutMemory);
+        return new DrawingBuilder(diagram, applicationId, memory).build(layoutMemory);
     }
 
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */
     public static void prepare() {
         LongConsumer unlimited = bytes -> {};
+        // Starts with ELK. If a drawing is requested meanwhile, its thread loads the other classes in parallel.
+        Graph.Box box = new Graph.Box(0, 1, 1, false);
+        GraphLayout.of(new Graph(1, List.of(box), List.of()), unlimited);
         Diagram diagram = new Diagram(unlimited);
         int topic = diagram.shape(shape(Diagram.Kind.REPARTITION_TOPIC, OptionalInt.empty()));
         for (String id : List.of("0", "1")) {
