@@ -94,11 +94,6 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
         return dropped.getOrDefault(reason, new AtomicLong()).get();
     }
 
-    /** Returns the address at which clients reach a node. */
-    String nodeAddress(int nodeId) {
-        return "127.0.0.1:" + (listen.port() + 1 + nodeId);
-    }
-
     @Override
     public void pushStored(long nanos) {
         stored.increment();

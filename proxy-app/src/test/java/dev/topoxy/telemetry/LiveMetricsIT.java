@@ -3,27 +3,15 @@ package dev.topoxy.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
-import dev.topoxy.filters.telemetry.DropReason;
-import dev.topoxy.testkit.BrokerSasl;
-import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
-import dev.topoxy.testkit.RawClient;
-import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
-import dev.topoxy.testkit.TestPluginJar;
 import dev.topoxy.testkit.Topologies;
-import dev.topoxy.testkit.Workspace;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,40 +26,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
-import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
-import org.apache.kafka.common.message.PushTelemetryRequestData;
-import org.apache.kafka.common.message.PushTelemetryResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Sum;
-import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.ThreadMetadata;
 import org.apache.kafka.streams.Topology;
@@ -89,9 +52,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The metrics that unmodified clients report, compared with what Kafka and the clients know. */
 class LiveMetricsIT {
 
-    private static final String BROKER_VERSION =
-            Objects.requireNonNullElse(System.getProperty("topoxy.telemetry.broker"), KafkaArtifacts.V4_4);
-    private static final String JAVA = "apache-kafka-java";
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private static KafkaCluster cluster;
@@ -99,8 +59,7 @@ class LiveMetricsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = SharedBrokers.of(
-                ClusterSpec.of(BROKER_VERSION).withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
+        cluster = TelemetryBroker.shared();
         proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL));
     }
 
@@ -358,177 +317,6 @@ class LiveMetricsIT {
                 return true;
             });
             assertThat(app.jvm().isAlive()).isTrue();
-        }
-    }
-
-    @Test
-    void clients_only_report_for_groups_that_they_may_read() throws Exception {
-        try (Admin admin = cluster.admin()) {
-            admin.createAcls(List.of(new AclBinding(
-                            new ResourcePattern(ResourceType.GROUP, "of-alice", PatternType.LITERAL),
-                            new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-                    .all()
-                    .get();
-        }
-        try (CollectingProxy secured = new CollectingProxy(cluster.bootstrap());
-                RawClient client = RawClient.connect(secured.bootstrap())) {
-            client.call(new ApiVersionsRequestData().setClientSoftwareName(JAVA).setClientSoftwareVersion("1"), 4);
-            assertThat(client.login("alice", "alice-secret").errorCode()).isZero();
-            int id = subscription(client).subscriptionId();
-            Sum.Builder one =
-                    Sum.newBuilder().addDataPoints(NumberDataPoint.newBuilder().setAsDouble(1));
-
-            push(client, id, metrics("of-bob", "member", one));
-            push(client, id, metrics("of-alice", "member", one));
-
-            await(() -> secured.stored() == 1);
-            assertThat(secured.metrics().groupIds()).containsExactly("of-alice");
-            assertThat(secured.dropped(DropReason.NOT_A_MEMBER)).isEqualTo(1);
-        }
-    }
-
-    @Test
-    void only_Java_clients_are_offered_telemetry_on_every_connection() throws Exception {
-        for (String address : List.of(proxy.bootstrap(), proxy.nodeAddress(0))) {
-            assertThat(offered(address, JAVA)).contains(ApiKeys.PUSH_TELEMETRY.id);
-            assertThat(offered(address, "librdkafka"))
-                    .doesNotContain(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id, ApiKeys.PUSH_TELEMETRY.id);
-        }
-    }
-
-    @Test
-    void a_broker_that_collects_metrics_itself_is_left_alone() throws Exception {
-        ClusterSpec spec = ClusterSpec.of(BROKER_VERSION);
-        String plugin = "dev.topoxy.testplugin.MetricsReceiver";
-        ClusterSpec withReceiver = new ClusterSpec(
-                spec.version(),
-                spec.nodeIds(),
-                spec.replicationFactor(),
-                Map.of("metric.reporters", plugin),
-                spec.sasl(),
-                Optional.of(TestPluginJar.built(
-                        plugin,
-                        Workspace.target("kafka").resolve("metrics-receiver.jar"),
-                        KafkaArtifacts.brokerClassPath(BROKER_VERSION))),
-                spec.advertisedListeners(),
-                spec.jvmArgs(),
-                spec.linked());
-        try (KafkaCluster collecting = KafkaCluster.start(withReceiver);
-                CollectingProxy before = new CollectingProxy(collecting.bootstrap());
-                RawClient client = RawClient.connect(before.bootstrap())) {
-            assertThat(offered(before.bootstrap(), "librdkafka")).contains(ApiKeys.PUSH_TELEMETRY.id);
-            client.call(new ApiVersionsRequestData().setClientSoftwareName(JAVA).setClientSoftwareVersion("1"), 4);
-            GetTelemetrySubscriptionsResponseData subscription = subscription(client);
-
-            assertThat(subscription.requestedMetrics()).isEmpty();
-            assertThat(subscription.deltaTemporality()).isTrue();
-        }
-    }
-
-    @Test
-    void hostile_metrics_use_little_memory_and_change_no_other_group() throws Exception {
-        StreamsApp.Setup setup = StreamsApp.Setup.of(proxy.bootstrap(), "live.victim");
-        cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
-        try (StreamsApp app = StreamsApp.start(setup);
-                RawClient client = RawClient.connect(proxy.bootstrap())) {
-            await(() -> proxy.metrics().current("live.victim").isPresent());
-            client.call(new ApiVersionsRequestData().setClientSoftwareName(JAVA).setClientSoftwareVersion("1"), 4);
-            int id = subscription(client).subscriptionId();
-
-            push(
-                    client,
-                    id,
-                    metrics(
-                            "live.victim",
-                            "false-member",
-                            Sum.newBuilder()
-                                    .addDataPoints(NumberDataPoint.newBuilder().setAsDouble(1e12))));
-            assertThat(proxy.dropped(DropReason.NOT_A_MEMBER)).isEqualTo(1);
-
-            Sum.Builder emptyPoints = Sum.newBuilder();
-            for (int i = 0; i < 500_000; i++) {
-                emptyPoints.addDataPoints(NumberDataPoint.getDefaultInstance());
-            }
-            push(client, id, metrics("hostile", "member", emptyPoints));
-
-            NumberDataPoint.Builder attributes = NumberDataPoint.newBuilder().setAsDouble(1);
-            KeyValue attribute = KeyValue.newBuilder()
-                    .setKey("x")
-                    .setValue(AnyValue.newBuilder().setStringValue("y"))
-                    .build();
-            for (int i = 0; i < 400_000; i++) {
-                attributes.addAttributes(attribute);
-            }
-            push(client, id, metrics("hostile", "member", Sum.newBuilder().addDataPoints(attributes)));
-
-            push(client, id, new byte[64 << 20]);
-            push(client, id, new byte[] {1, 2, 3});
-            ByteArrayOutputStream bomb = new ByteArrayOutputStream();
-            bomb.write(metrics("hostile", "member", Sum.newBuilder()));
-            bomb.write(new byte[] {0x7a, (byte) 0x80, (byte) 0x80, (byte) 0x80, 0x20});
-            bomb.write(new byte[64 << 20]);
-            push(client, id, bomb.toByteArray());
-
-            await(() -> proxy.dropped(DropReason.TOO_LARGE) >= 1);
-            assertThat(proxy.dropped(DropReason.MALFORMED)).isPositive();
-            assertThat(HeapShare.of(HeapOwner.TELEMETRY).used()).isLessThan(200_000);
-            assertThat(proxy.metrics().current("live.victim").orElseThrow().threads())
-                    .singleElement()
-                    .satisfies(thread -> assertThat(thread.clientId()).endsWith("-consumer"));
-            assertThat(app.failure()).isEmpty();
-        }
-    }
-
-    private static byte[] metrics(String group, String member, Sum.Builder sum) {
-        Resource resource = Resource.newBuilder()
-                .addAttributes(text("group_id", group))
-                .addAttributes(text("group_member_id", member))
-                .build();
-        return MetricsData.newBuilder()
-                .addResourceMetrics(ResourceMetrics.newBuilder()
-                        .setResource(resource)
-                        .addScopeMetrics(ScopeMetrics.newBuilder()
-                                .addMetrics(Metric.newBuilder()
-                                        .setName("org.apache.kafka.stream.topic.records.consumed.total")
-                                        .setSum(sum))))
-                .build()
-                .toByteArray();
-    }
-
-    private static KeyValue text(String key, String value) {
-        return KeyValue.newBuilder()
-                .setKey(key)
-                .setValue(AnyValue.newBuilder().setStringValue(value))
-                .build();
-    }
-
-    /** Pushes compressed metrics. Any error would silence a client until it restarts. */
-    private static void push(RawClient client, int subscriptionId, byte[] metrics) throws IOException {
-        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
-            gzip.write(metrics);
-        }
-        PushTelemetryRequestData request = new PushTelemetryRequestData()
-                .setClientInstanceId(Uuid.randomUuid())
-                .setSubscriptionId(subscriptionId)
-                .setCompressionType((byte) 1)
-                .setMetrics(ByteBuffer.wrap(compressed.toByteArray()));
-        assertThat(client.call(request, 0).as(PushTelemetryResponseData.class).errorCode())
-                .isZero();
-    }
-
-    private static GetTelemetrySubscriptionsResponseData subscription(RawClient client) throws IOException {
-        return client.call(new GetTelemetrySubscriptionsRequestData(), 0)
-                .as(GetTelemetrySubscriptionsResponseData.class);
-    }
-
-    private static List<Short> offered(String address, String software) throws IOException {
-        try (RawClient client = RawClient.connect(address)) {
-            ApiVersionsRequestData request =
-                    new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1");
-            return client.call(request, 4).as(ApiVersionsResponseData.class).apiKeys().stream()
-                    .map(ApiVersionsResponseData.ApiVersion::apiKey)
-                    .toList();
         }
     }
 

@@ -1,0 +1,141 @@
+package dev.topoxy.telemetry;
+
+import static dev.topoxy.testkit.RawReporter.attribute;
+import static dev.topoxy.testkit.RawReporter.encode;
+import static dev.topoxy.testkit.RawReporter.metric;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.telemetry.DropReason;
+import dev.topoxy.testkit.Coordinators;
+import dev.topoxy.testkit.KafkaBroker;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
+import dev.topoxy.testkit.RawReporter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
+import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Forged and oversized metrics. */
+class HostileMetricsIT {
+
+    private static final String RECORDS = "stream.topic.records.consumed.total";
+    private static final String TOPIC = "hostile-metrics";
+
+    private static KafkaCluster cluster;
+    private static String direct;
+
+    @BeforeAll
+    static void start() {
+        cluster = TelemetryBroker.shared();
+        direct = cluster.bootstrap(KafkaBroker.INTERNAL);
+        Coordinators.awaitReady(cluster);
+        cluster.createTopics(1, TOPIC);
+    }
+
+    @Test
+    void clients_only_report_for_groups_that_they_may_read() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.GROUP, "of-alice", PatternType.LITERAL),
+                            new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
+        join("of-alice");
+        join("of-bob");
+        try (CollectingProxy proxy = new CollectingProxy(cluster.bootstrap());
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            assertThat(client.login("alice", "alice-secret").errorCode()).isZero();
+            await(() -> assertThat(client.describeGroup("of-alice").errorCode())
+                    .isNotEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+            RawReporter alice = new RawReporter(client);
+
+            alice.push(report("of-bob", "member"));
+            alice.push(report("of-alice", "member"));
+
+            awaitCounts(proxy, 1, 1);
+            assertThat(proxy.metrics().groupIds()).containsExactly("of-alice");
+        }
+    }
+
+    @Test
+    void hostile_metrics_use_little_memory_and_change_no_other_group() throws Exception {
+        try (CollectingProxy proxy = new CollectingProxy(direct);
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            RawReporter victim = new RawReporter(client);
+            RawMember.of(client, "victim", "member").join(TOPIC);
+            victim.push(report("victim", "member"));
+            awaitCounts(proxy, 1, 0);
+            List<ApplicationMetrics.Total> totals = proxy.metrics().totals("victim");
+            long usedBefore = HeapShare.of(HeapOwner.TELEMETRY).used();
+
+            RawReporter hostile = new RawReporter(client);
+            Metric emptyPoints = metric(RECORDS, Collections.nCopies(500_000, NumberDataPoint.getDefaultInstance()));
+            Metric attributes = metric(RECORDS, 1, Collections.nCopies(1_000_000, attribute("x", "y")));
+            join("hostile");
+            hostile.push(encode("hostile", "member", List.of(emptyPoints)));
+            hostile.push(encode("hostile", "member", List.of(attributes)));
+            hostile.push(bomb());
+            hostile.push(new byte[64 << 20]);
+            hostile.push(new byte[] {1, 2, 3});
+
+            await(() -> assertThat(proxy.dropped(DropReason.TOO_LARGE)).isEqualTo(2));
+            assertThat(proxy.dropped(DropReason.MALFORMED)).isPositive();
+            assertThat(HeapShare.of(HeapOwner.TELEMETRY).used() - usedBefore).isLessThan(200_000);
+            assertThat(proxy.metrics().totals("victim")).isNotEmpty().isEqualTo(totals);
+        }
+    }
+
+    /** Returns a valid report that is followed by an unknown field of 64 MiB. */
+    private static byte[] bomb() throws IOException {
+        ByteArrayOutputStream bomb = new ByteArrayOutputStream();
+        bomb.write(report("hostile", "member"));
+        bomb.write(new byte[] {0x7a, (byte) 0x80, (byte) 0x80, (byte) 0x80, 0x20});
+        bomb.write(new byte[64 << 20]);
+        return bomb.toByteArray();
+    }
+
+    /** Adds a member to a streams group, unseen by the proxy. */
+    private static void join(String group) throws IOException {
+        try (RawClient client = RawClient.connect(direct)) {
+            assertThat(RawMember.older(client, group, "member").join(TOPIC).errorCode())
+                    .isZero();
+        }
+    }
+
+    private static byte[] report(String group, String member) {
+        return encode(group, member, List.of(metric(RECORDS, 1, List.of(attribute("topic", TOPIC)))));
+    }
+
+    private static void awaitCounts(CollectingProxy proxy, int stored, int rejected) {
+        await(() -> {
+            assertThat(proxy.stored()).as("stored").isEqualTo(stored);
+            assertThat(proxy.dropped(DropReason.NOT_A_MEMBER)).as("rejected").isEqualTo(rejected);
+        });
+    }
+
+    private static void await(ThrowingRunnable assertion) {
+        Awaitility.await().atMost(Duration.ofSeconds(90)).untilAsserted(assertion);
+    }
+}

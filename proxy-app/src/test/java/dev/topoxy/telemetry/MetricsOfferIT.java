@@ -1,0 +1,71 @@
+package dev.topoxy.telemetry;
+
+import static dev.topoxy.testkit.RawReporter.metric;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaBroker;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawReporter;
+import dev.topoxy.testkit.TestPluginJar;
+import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+
+/** The clients that are asked for their metrics. */
+class MetricsOfferIT {
+
+    @Test
+    void only_Java_clients_are_offered_telemetry_on_every_connection() throws Exception {
+        KafkaCluster cluster = TelemetryBroker.shared();
+        try (CollectingProxy proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL));
+                Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+            Node node = admin.describeCluster().nodes().get().iterator().next();
+            for (String address : List.of(proxy.bootstrap(), node.host() + ":" + node.port())) {
+                assertThat(offered(address, "apache-kafka-java")).contains(ApiKeys.PUSH_TELEMETRY.id);
+                assertThat(offered(address, "librdkafka"))
+                        .doesNotContain(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id, ApiKeys.PUSH_TELEMETRY.id);
+            }
+        }
+    }
+
+    @Test
+    void a_broker_that_collects_metrics_itself_is_left_alone() throws Exception {
+        String plugin = "dev.topoxy.testplugin.MetricsReceiver";
+        ClusterSpec withReceiver = ClusterSpec.of(TelemetryBroker.VERSION)
+                .withProperty("metric.reporters", plugin)
+                .withJar(TestPluginJar.built(
+                        plugin,
+                        Workspace.target("kafka").resolve("metrics-receiver.jar"),
+                        KafkaArtifacts.brokerClassPath(TelemetryBroker.VERSION)));
+        try (KafkaCluster collecting = KafkaCluster.start(withReceiver);
+                CollectingProxy before = new CollectingProxy(collecting.bootstrap());
+                RawClient client = RawClient.connect(before.bootstrap())) {
+            assertThat(offered(before.bootstrap(), "librdkafka")).contains(ApiKeys.PUSH_TELEMETRY.id);
+            GetTelemetrySubscriptionsResponseData subscription = new RawReporter(client).subscription();
+
+            assertThat(subscription.requestedMetrics()).isEmpty();
+            assertThat(subscription.deltaTemporality()).isTrue();
+        }
+    }
+
+    private static List<Short> offered(String address, String software) throws IOException {
+        try (RawClient client = RawClient.connect(address)) {
+            ApiVersionsRequestData request =
+                    new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1");
+            return client.call(request, 4).as(ApiVersionsResponseData.class).apiKeys().stream()
+                    .map(ApiVersionsResponseData.ApiVersion::apiKey)
+                    .toList();
+        }
+    }
+}
