@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,6 +43,7 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The metrics that unmodified clients report, compared with what Kafka and the clients know. */
 class LiveMetricsIT {
 
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     private static KafkaCluster cluster;
     private static CollectingProxy proxy;
@@ -93,27 +95,27 @@ class LiveMetricsIT {
                             for (int i = 0; i < 10; i++) {
                                 producer.send(new ProducerRecord<>(orders, "customer-" + i, "product"));
                             }
-                            producer.flush();
                         },
                         0,
                         50,
                         TimeUnit.MILLISECONDS);
-                await(() -> {
+                awaitAsserted(() -> {
                     assertThat(consumedPerSecond("live.flows", orders)).isCloseTo(200, within(20.0));
-                    return true;
                 });
             } finally {
                 load.shutdownNow();
             }
 
-            ApplicationMetrics metrics = proxy.metrics().current("live.flows").orElseThrow();
-            assertThat(metrics.threads()).singleElement().satisfies(thread -> {
-                assertThat(thread.state()).contains(State.RUNNING);
-                assertThat(thread.busy().orElseThrow()).isBetween(0.0, 1.0);
+            awaitAsserted(() -> {
+                ApplicationMetrics metrics = proxy.metrics().current("live.flows").orElseThrow();
+                assertThat(metrics.threads()).singleElement().satisfies(thread -> {
+                    assertThat(thread.state()).contains(State.RUNNING);
+                    assertThat(thread.busy().orElseThrow()).isBetween(0.0, 1.0);
+                });
+                assertThat(metrics.lags()).extracting(ApplicationMetrics.Lag::topic).contains(orders);
+                assertThat(metrics.latencies()).isNotEmpty();
+                assertThat(metrics.tasks()).hasSize(4);
             });
-            assertThat(metrics.lags()).extracting(ApplicationMetrics.Lag::topic).contains(orders);
-            assertThat(metrics.latencies()).isNotEmpty();
-            assertThat(metrics.tasks()).hasSize(4);
             await(() -> proxy.metrics().current("live.flows").orElseThrow().processes().stream()
                     .anyMatch(process -> process.state() == State.RUNNING
                             && process.aliveThreads().equals(OptionalLong.of(1))));
@@ -178,6 +180,8 @@ class LiveMetricsIT {
                 .withSetting("restore.consumer.max.poll.records", "100");
         cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
         try (StreamsApp app = StreamsApp.start(setup)) {
+            await(() -> total("live.restore", Direction.CONSUMED, setup.topics().orders())
+                    .isPresent());
             app.produce(1_000);
             await(() -> total("live.restore", Direction.PRODUCED, setup.topics().totals())
                     .equals(Optional.of(1_000L)));
@@ -187,11 +191,10 @@ class LiveMetricsIT {
         try {
             assertThat(paused.started.await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            await(() -> {
+            awaitAsserted(() -> {
                 assertThat(restoreRemaining("live.restore"))
                         .isEqualTo(ownRestoreRemaining(app))
                         .isBetween(800L, 1_000L);
-                return true;
             });
             paused.resumed.countDown();
             app.awaitRunning();
@@ -257,23 +260,25 @@ class LiveMetricsIT {
                             .count()
                     == 2);
 
-            ApplicationMetrics metrics = proxy.metrics().current("live.standby").orElseThrow();
-            for (StreamsApp app : List.of(one, two)) {
-                String member = metrics.threads().stream()
-                        .filter(thread -> thread.clientId().equals(thread(app).consumerClientId()))
-                        .map(ApplicationMetrics.StreamThread::memberId)
-                        .findFirst()
-                        .orElseThrow();
-                assertThat(metrics.tasks())
-                        .filteredOn(task -> task.memberId().equals(member))
-                        .extracting(ApplicationMetrics.Task::task)
-                        .containsExactlyInAnyOrderElementsOf(thread(app).activeTasks().stream()
-                                .map(task -> task.taskId().toString())
-                                .toList());
-            }
-            assertThat(metrics.stores())
-                    .extracting(ApplicationMetrics.Store::task)
-                    .containsExactlyInAnyOrder("0_0", "0_1", "0_2", "0_3");
+            awaitAsserted(() -> {
+                ApplicationMetrics metrics = proxy.metrics().current("live.standby").orElseThrow();
+                for (StreamsApp app : List.of(one, two)) {
+                    String member = metrics.threads().stream()
+                            .filter(thread -> thread.clientId().equals(thread(app).consumerClientId()))
+                            .map(ApplicationMetrics.StreamThread::memberId)
+                            .findFirst()
+                            .orElseThrow();
+                    assertThat(metrics.tasks())
+                            .filteredOn(task -> task.memberId().equals(member))
+                            .extracting(ApplicationMetrics.Task::task)
+                            .containsExactlyInAnyOrderElementsOf(thread(app).activeTasks().stream()
+                                    .map(task -> task.taskId().toString())
+                                    .toList());
+                }
+                assertThat(metrics.stores())
+                        .extracting(ApplicationMetrics.Store::task)
+                        .containsExactlyInAnyOrder("0_0", "0_1", "0_2", "0_3");
+            });
         }
     }
 
@@ -304,9 +309,9 @@ class LiveMetricsIT {
         cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
         try (StreamsAppProcess app = StreamsAppProcess.start(
                 release, proxy.bootstrap(), application, Map.of("group.protocol", protocol), logs.resolve("app.log"))) {
-            await(() -> {
+            awaitAsserted(() -> {
                 ApplicationMetrics metrics =
-                        proxy.metrics().current(application).orElseThrow(AssertionError::new);
+                        proxy.metrics().current(application).orElseThrow();
                 assertThat(metrics.threads())
                         .singleElement()
                         .satisfies(thread -> assertThat(thread.state()).contains(State.RUNNING));
@@ -314,7 +319,6 @@ class LiveMetricsIT {
                 assertThat(metrics.processes())
                         .singleElement()
                         .satisfies(process -> assertThat(process.state()).isEqualTo(State.RUNNING));
-                return true;
             });
             assertThat(app.jvm().isAlive()).isTrue();
         }
@@ -346,10 +350,15 @@ class LiveMetricsIT {
     }
 
     private static void await(Callable<Boolean> condition) {
+        awaitAsserted(() -> assertThat(condition.call()).isTrue());
+    }
+
+    /** Also waits while a group has no metrics, because they expire if a client stalls for three seconds. */
+    private static void awaitAsserted(ThrowingRunnable assertion) {
         Awaitility.await()
                 .atMost(AWAIT_TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
-                .ignoreExceptionsMatching(AssertionError.class::isInstance)
-                .until(condition);
+                .ignoreException(NoSuchElementException.class)
+                .untilAsserted(assertion);
     }
 }

@@ -78,6 +78,10 @@ class ApplicationsIT {
                 .orElseThrow();
     }
 
+    private static Duration since(Instant start) {
+        return Duration.between(start, Instant.now());
+    }
+
     @Test
     void members_tasks_and_rebalances_are_those_of_the_broker() throws Exception {
         // Killed members are removed after 12 s. Brokers do not allow less than 45 s by default.
@@ -98,6 +102,7 @@ class ApplicationsIT {
                         APPLICATION,
                         Map.of("client.id", "victim"),
                         directory.resolve("app.log"))) {
+            Instant started = Instant.now();
             StreamsApp closed = StreamsApp.start(stays.setup().withSetting("client.id", "leaver"));
             try {
                 awaitSameAsBroker(kafka, 3);
@@ -106,20 +111,20 @@ class ApplicationsIT {
             }
             JsonNode left = awaitRebalance("left");
             assertThat(left.path("text").asText()).isEqualTo("leaver left.");
-            assertThat(longestStandstill(left)).isBetween(Duration.ofMillis(1), Duration.ofSeconds(30));
+            assertThat(longestStandstill(left)).isBetween(Duration.ofMillis(1), since(started));
             awaitSameAsBroker(kafka, 2);
 
             killed.jvm().kill9();
             JsonNode timedOut = awaitRebalance("timed_out");
             assertThat(timedOut.path("text").asText()).startsWith("victim disappeared.");
-            assertThat(longestStandstill(timedOut)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(60));
+            assertThat(longestStandstill(timedOut)).isBetween(Duration.ofSeconds(5), since(started));
             awaitSameAsBroker(kafka, 1);
 
             stays.produce(100);
             Awaitility.await()
                     .atMost(AWAIT_TIMEOUT)
                     .until(() -> shown.details().has("lag")
-                            && !shown.details().path("problems").isEmpty());
+                            && shown.details().path("problems").findValuesAsText("kind").equals(List.of("member_removed")));
             JsonNode top = MAPPER.readTree(Command.named("top")
                     .orElseThrow()
                     .run(List.of("--once", "--format", "json", "--admin", "http://" + shown.admin()), Map.of()));

@@ -131,7 +131,6 @@ class FleetIT {
                         for (int i = 0; i < 20; i++) {
                             producer.send(new ProducerRecord<>(direct.topics().orders(), "customer-" + i, "product"));
                         }
-                        producer.flush();
                     },
                     0,
                     100,
@@ -249,10 +248,10 @@ class FleetIT {
                                 .path("members"))
                         .hasSize(1);
             });
-            assertThat(proxy.jvm().log())
+            await("warning", () -> assertThat(proxy.jvm().log())
                     .content()
                     .contains("topic alone-fleet is not accessible to the proxy's user: grant it Describe,"
-                            + " DescribeConfigs, Read and Write on the topic, and Create");
+                            + " DescribeConfigs, Read and Write on the topic, and Create"));
 
             allow(cluster, "alone-fleet");
             await("topic", () -> assertThat(proxy.jvm().log()).content().contains("Created topic alone-fleet"));
