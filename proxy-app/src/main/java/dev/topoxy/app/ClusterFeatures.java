@@ -66,12 +66,12 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             topologies.ifPresent(TopologyDescriptionFilters::close);
             throw e;
         }
-        FilterFactory first = topologies.<FilterFactory>map(each -> each).orElse(FilterFactory.NONE);
-        filters = telemetry.map(first::and).orElse(first);
         GroupRegistry groups = topologies
                 .map(TopologyDescriptionFilters::groups)
                 .orElseGet(() -> new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime));
         fleet = startFleet(groups);
+        FilterFactory first = topologies.<FilterFactory>map(each -> each).orElse(FilterFactory.NONE);
+        filters = telemetry.isPresent() ? first.and(telemetry.get().factory(fleet::mayHaveMember)) : first;
         Optional<TopologyHistory> history = topologies.flatMap(TopologyDescriptionFilters::history);
         GroupCatalog catalog = new GroupCatalog(
                 config.name(),
@@ -113,16 +113,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     }
 
     private Optional<TelemetryFilters> startTelemetry() {
-        if (config.telemetry().isEmpty()) {
-            return Optional.empty();
-        }
-        // Proxies that share the kafka store may also share the connections of one client.
-        Optional<GroupRegistry> groups = config.topologyDescription()
-                .filter(settings -> !settings.plugin().equals(BuiltInStores.KAFKA))
-                .flatMap(settings -> topologies)
-                .map(TopologyDescriptionFilters::groups);
-        return Optional.of(new TelemetryFilters(
-                config.name(), config.telemetry().get(), groups, register(new TelemetryMetrics(config.name()))));
+        return config.telemetry()
+                .map(settings ->
+                        new TelemetryFilters(config.name(), settings, register(new TelemetryMetrics(config.name()))));
     }
 
     private Fleet startFleet(GroupRegistry groups) {

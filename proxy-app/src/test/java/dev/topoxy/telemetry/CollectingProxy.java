@@ -64,7 +64,6 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
         telemetry = new TelemetryFilters(
                 "main",
                 new TelemetrySettings(INTERVAL, List.of(), Optional.empty()),
-                Optional.of(topologies.groups()),
                 this);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
@@ -77,7 +76,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        topologies.and(telemetry),
+                        topologies.and(telemetry.factory(topologies.groups()::mayHaveMember)),
                         RelayListener.NONE)),
                 tls);
     }

@@ -20,21 +20,31 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forged and oversized metrics. */
 class HostileMetricsIT {
@@ -75,7 +85,72 @@ class HostileMetricsIT {
             alice.push(report("of-alice", "member"));
 
             awaitCounts(proxy, 1, 1);
-            assertThat(proxy.metrics().groupIds()).containsExactly("of-alice");
+            assertThat(proxy.metrics().totals("of-bob")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void only_members_report_for_a_consumer_group(String protocol) throws Exception {
+        String group = "forged-" + protocol;
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", direct, "group.id", group, "group.protocol", protocol),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of(TOPIC));
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100));
+                assertThat(consumer.assignment()).isNotEmpty();
+            });
+
+            assertOnlyMemberReports(group, consumer.groupMetadata().memberId());
+
+            // Fails if the checks have fenced the member.
+            consumer.commitSync(Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)));
+        }
+    }
+
+    @Test
+    void only_members_report_for_a_streams_group_whose_heartbeats_use_another_proxy() throws Exception {
+        join("forged-streams");
+
+        assertOnlyMemberReports("forged-streams", "member");
+    }
+
+    @Test
+    void only_members_report_for_a_share_group() throws Exception {
+        ShareGroupHeartbeatRequestData heartbeat = new ShareGroupHeartbeatRequestData()
+                .setGroupId("forged-share")
+                .setMemberId(Uuid.randomUuid().toString())
+                .setSubscribedTopicNames(List.of("missing"));
+        try (RawClient client = RawClient.connect(direct)) {
+            var joined = client.call(heartbeat, 1).as(ShareGroupHeartbeatResponseData.class);
+            assertThat(joined.errorCode()).isZero();
+
+            assertOnlyMemberReports(heartbeat.groupId(), heartbeat.memberId());
+
+            heartbeat.setMemberEpoch(joined.memberEpoch());
+            var continued = client.call(heartbeat, 1).as(ShareGroupHeartbeatResponseData.class);
+            assertThat(continued.errorCode()).isZero();
+        }
+    }
+
+    private static void assertOnlyMemberReports(String group, String memberId) throws Exception {
+        try (CollectingProxy proxy = new CollectingProxy(direct);
+                RawClient ofMember = RawClient.connect(proxy.bootstrap());
+                RawClient ofForger = RawClient.connect(proxy.bootstrap())) {
+            RawReporter member = new RawReporter(ofMember);
+            RawReporter forger = new RawReporter(ofForger);
+            member.push(report(group, memberId));
+            awaitCounts(proxy, 1, 0);
+
+            forger.push(report(group, "invented"));
+            forger.push(report("invented", memberId));
+            forger.push(report(group, memberId));
+            awaitCounts(proxy, 1, 3);
+
+            member.push(report(group, memberId));
+            awaitCounts(proxy, 2, 3);
         }
     }
 

@@ -266,7 +266,7 @@ public final class GroupQueries {
     }
 
     /** Sends a request in the newest version that the broker supports, up to a limit. */
-    private static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
+    static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
         return call.connection().brokerApis().thenCompose(apis -> {
             short version = BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion);
             return call.sendToBroker(request, version);

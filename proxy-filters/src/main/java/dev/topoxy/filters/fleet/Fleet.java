@@ -87,6 +87,13 @@ public final class Fleet implements AutoCloseable {
 
     private Optional<FleetTopic> topic = Optional.empty();
     private Optional<ScheduledExecutorService> sender = Optional.empty();
+    private volatile boolean joined;
+
+    /** Time of the last summary in the topic, which may be from this proxy. */
+    private volatile long lastReceivedNanos;
+
+    /** Time of the last summary that could not be used. */
+    private volatile long lastIgnoredNanos;
 
     /**
      * Creates a fleet that consists only of this proxy, until {@link #join} is called.
@@ -111,6 +118,8 @@ public final class Fleet implements AutoCloseable {
         this.clock = clock;
         this.interval = interval;
         this.retention = interval.multipliedBy(INTERVALS_TO_EXPIRY).plus(TAKEOVER);
+        this.lastReceivedNanos = nanoTime.getAsLong() - retention.toNanos();
+        this.lastIgnoredNanos = lastReceivedNanos;
         this.elsewhere = new EvictingMap<>(
                 share,
                 (groupId, proxies) ->
@@ -137,6 +146,7 @@ public final class Fleet implements AutoCloseable {
      * @param clusterServers bootstrap servers of the cluster
      */
     public void join(String clusterName, Map<String, ?> storeConfig, String clusterServers) {
+        joined = true;
         topic = FleetTopic.open(storeConfig, clusterServers, this::receive);
         topic.ifPresent(opened -> {
             ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -180,8 +190,32 @@ public final class Fleet implements AutoCloseable {
         return parts.size() == 1 ? here : Membership.of(parts);
     }
 
+    /**
+     * Returns whether a member can be part of a group, as far as the heartbeats at all proxies show. Returns true if
+     * summaries are missing, because a client may send its heartbeats and its metrics through different proxies.
+     */
+    public boolean mayHaveMember(String groupId, String memberId) {
+        boolean mayBeHere = groups.mayHaveMember(groupId, memberId);
+        if (!isRecent(lastReceivedNanos)) {
+            return joined || mayBeHere;
+        }
+        if (isRecent(lastIgnoredNanos) || (mayBeHere && groups.hasMembers(groupId))) {
+            return true;
+        }
+        List<String> others = seenElsewhere(groupId).values().stream()
+                .filter(this::isCurrent)
+                .flatMap(seen -> seen.membership().members().stream())
+                .map(Member::id)
+                .toList();
+        return others.isEmpty() ? mayBeHere : others.contains(memberId);
+    }
+
     private boolean isCurrent(Seen seen) {
-        return nanoTime.getAsLong() - seen.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
+        return isRecent(seen.receivedNanos());
+    }
+
+    private boolean isRecent(long nanos) {
+        return nanoTime.getAsLong() - nanos <= interval.toNanos() * INTERVALS_TO_EXPIRY;
     }
 
     /** Sends a summary of each group, until one cannot be sent. */
@@ -242,9 +276,11 @@ public final class Fleet implements AutoCloseable {
 
     /** Handles a summary that another proxy, or anyone else, has written. */
     void receive(String groupId, byte[] summary) {
+        lastReceivedNanos = nanoTime.getAsLong();
         try {
             ByteBuffer bytes = ByteBuffer.wrap(summary);
             if (bytes.get() != VERSION) {
+                lastIgnoredNanos = nanoTime.getAsLong();
                 return;
             }
             Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
@@ -255,6 +291,7 @@ public final class Fleet implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException e) {
+            lastIgnoredNanos = nanoTime.getAsLong();
             log.warn("receive", "Ignored the summary of a group from another proxy: {}", e.toString());
         }
     }

@@ -223,6 +223,11 @@ public final class GroupRegistry {
                 .orElse(true);
     }
 
+    /** Returns whether members of the group have sent heartbeats through this proxy recently. */
+    public boolean hasMembers(String groupId) {
+        return find(groupId).filter(group -> group.members().count(now()) > 0).isPresent();
+    }
+
     /** Returns the members and rebalances of a group, if the group is known. */
     public Optional<Membership> membership(String groupId) {
         return find(groupId).map(group -> group.members().view(now()));

@@ -30,10 +30,12 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
     private final Telemetry telemetry;
+    private final ReportAuthorizer authorizer;
 
-    PushTelemetryFilter(ClientConnection connection, Telemetry telemetry) {
+    PushTelemetryFilter(ClientConnection connection, Telemetry telemetry, ReportAuthorizer authorizer) {
         super(connection);
         this.telemetry = telemetry;
+        this.authorizer = authorizer;
     }
 
     @Override
@@ -102,9 +104,8 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
             return;
         }
         MetricsCollector.Push push = new MetricsCollector.Push(sender, clientId, request.terminating(), payload, now);
-        CompletableFuture<Void> unused = telemetry
-                .authorizer()
-                .mayReport(sender, call)
+        CompletableFuture<Void> unused = authorizer
+                .mayReport(sender, request.clientInstanceId(), call)
                 .handle((allowed, failure) -> {
                     telemetry.share().release(bytes.length);
                     if (failure == null && allowed) {

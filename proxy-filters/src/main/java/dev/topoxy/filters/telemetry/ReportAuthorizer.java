@@ -3,81 +3,81 @@ package dev.topoxy.filters.telemetry;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.description.Digest;
-import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.broker.MemberProbes;
+import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides whether a client may report metrics for a group. The broker must allow the client to read the group, as for a
- * member. If this proxy has seen heartbeats of the group, the broker must also have accepted one of this member. Used
- * on event loops.
+ * Decides whether a client may report metrics for a group. The client must have READ on the group, and neither the
+ * heartbeats of the group nor the broker may contradict its member id. Proof of membership is not always available,
+ * because clients push to any broker and only the coordinator knows the members.
+ *
+ * <p>Member ids are not secret, so a member is bound to the first client that reports for it. That client is recognized
+ * by its instance id, which is random and which Kafka does not reveal to other clients. Used on event loops.
  */
 final class ReportAuthorizer {
 
-    /** The time after which the broker is asked again. */
+    /** The time after which permissions are checked again, and after which a silent client loses its member. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    private static final int BYTES_PER_DECISION = 48;
+    /** Heap size of a key and its value, without their texts. */
+    private static final int BYTES_PER_ENTRY = 64;
 
-    private final Optional<GroupRegistry> members;
-    private final EvictingMap<Uuid, Boolean> decisions;
+    private record Access(String user, String groupId) {}
 
-    /**
-     * Creates an authorizer.
-     *
-     * @param members groups whose members are known from their heartbeats
-     * @param share heap share for the broker's decisions
-     */
-    ReportAuthorizer(Optional<GroupRegistry> members, HeapShare share, LongSupplier nanoTime) {
+    private final KnownMembers members;
+    private final EvictingMap<Access, Boolean> permissions;
+    private final EvictingMap<Sender, Uuid> instanceIds;
+
+    ReportAuthorizer(KnownMembers members, HeapShare share, LongSupplier nanoTime) {
         this.members = members;
-        this.decisions = new EvictingMap<>(share, (client, decision) -> BYTES_PER_DECISION, EXPIRY, nanoTime);
+        this.permissions =
+                new EvictingMap<>(share, (access, allowed) -> bytes(access.user(), access.groupId()), EXPIRY, nanoTime);
+        this.instanceIds =
+                new EvictingMap<>(share, (sender, id) -> bytes(sender.memberId(), sender.groupId()), EXPIRY, nanoTime);
+    }
+
+    private static long bytes(String name, String groupId) {
+        return BYTES_PER_ENTRY + HeapSize.of(name) + HeapSize.of(groupId);
     }
 
     /** Returns whether the client may report. Fails if the broker cannot be asked. */
-    CompletableFuture<Boolean> mayReport(PushedMetrics.Sender sender, Call call) {
-        if (sender.isMember()
-                && members.isPresent()
-                && !members.get().mayHaveMember(sender.groupId(), sender.memberId())) {
-            return CompletableFuture.completedFuture(false);
-        }
-        Uuid client = new Digest()
-                .add(call.context().principal().toString())
-                .add(sender.groupId())
-                .finishAsUuid();
-        Boolean known = decisions.get(client);
+    CompletableFuture<Boolean> mayReport(Sender sender, Uuid instanceId, Call call) {
+        return mayRead(sender.groupId(), call)
+                .thenCompose(allowed -> allowed && sender.isMember()
+                        ? tryBind(sender, instanceId, call)
+                        : CompletableFuture.completedFuture(allowed));
+    }
+
+    private CompletableFuture<Boolean> mayRead(String groupId, Call call) {
+        Access access = new Access(call.context().principal().getName(), groupId);
+        Boolean known = permissions.get(access);
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        return mayRead(sender.groupId(), call).thenApply(decision -> {
-            Boolean unused = decisions.compute(client, old -> decision);
-            return decision;
+        return MemberProbes.mayRead(call, groupId).thenApply(allowed -> {
+            Boolean unused = permissions.compute(access, old -> allowed);
+            return allowed;
         });
     }
 
     /**
-     * Asks the broker with a heartbeat that has no member id. It has no effect: any broker checks READ first, and then
-     * rejects it because of the missing member or because another broker coordinates the group.
+     * Binds a member to a client, unless it does not exist or belongs to another client. The broker is asked only for
+     * the first report, because a thread that is blocked for long leaves its group and must still be shown.
      */
-    private static CompletableFuture<Boolean> mayRead(String groupId, Call call) {
-        return call.connection().brokerApis().thenCompose(broker -> {
-            short version = broker.range(ApiKeys.HEARTBEAT)
-                    .flatMap(ApiVersionRange.supported(ApiKeys.HEARTBEAT)::intersect)
-                    .orElseThrow(() -> new UnsupportedVersionException("No common Heartbeat version with the broker."))
-                    .max();
-            HeartbeatRequestData heartbeat =
-                    new HeartbeatRequestData().setGroupId(groupId).setMemberId("");
-            return call.<HeartbeatResponseData>sendToBroker(heartbeat, version)
-                    .thenApply(response -> response.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code());
-        });
+    private CompletableFuture<Boolean> tryBind(Sender sender, Uuid instanceId, Call call) {
+        if (!members.mayHaveMember(sender.groupId(), sender.memberId())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Uuid bound = instanceIds.get(sender);
+        CompletableFuture<Boolean> plausible = bound == null
+                ? MemberProbes.mayBeMember(call, sender.groupId(), sender.memberId())
+                : CompletableFuture.completedFuture(bound.equals(instanceId));
+        return plausible.thenApply(isPlausible -> isPlausible
+                && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first)));
     }
 }

@@ -7,7 +7,6 @@ import java.util.function.LongSupplier;
 /** State and settings that all connections to one cluster share. Thread-safe, because its components are. */
 record Telemetry(
         Subscription subscription,
-        ReportAuthorizer authorizer,
         MetricsCollector collector,
         Optional<OtlpForwarder> forwarder,
         HeapShare share,

@@ -1,33 +1,19 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.http.HttpSender;
 import java.util.List;
-import java.util.Optional;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
-public final class TelemetryFilters implements FilterFactory, AutoCloseable {
+public final class TelemetryFilters implements AutoCloseable {
 
     private final Telemetry telemetry;
 
-    /**
-     * Creates the filters.
-     *
-     * @param groups groups whose members all send their heartbeats through this proxy; empty if that is unknown
-     */
-    public TelemetryFilters(
-            String clusterName,
-            TelemetrySettings settings,
-            Optional<GroupRegistry> groups,
-            TelemetryListener listener) {
+    public TelemetryFilters(String clusterName, TelemetrySettings settings, TelemetryListener listener) {
         this.telemetry = new Telemetry(
                 new Subscription(settings),
-                new ReportAuthorizer(groups, HeapShare.of(HeapOwner.GROUPS), System::nanoTime),
                 new MetricsCollector(
                         clusterName,
                         settings.interval(),
@@ -46,11 +32,13 @@ public final class TelemetryFilters implements FilterFactory, AutoCloseable {
                 System::nanoTime);
     }
 
-    @Override
-    public List<Filter<?, ?>> create(ClientConnection connection) {
-        return List.of(
+    /** Returns the factory for the filters of all connections. They ignore metrics of members that do not exist. */
+    public FilterFactory factory(KnownMembers members) {
+        ReportAuthorizer authorizer =
+                new ReportAuthorizer(members, HeapShare.of(HeapOwner.GROUPS), telemetry.nanoTime());
+        return connection -> List.of(
                 new SubscriptionFilter(connection, telemetry.subscription()),
-                new PushTelemetryFilter(connection, telemetry));
+                new PushTelemetryFilter(connection, telemetry, authorizer));
     }
 
     /** Returns the metrics that the clients have reported. */

@@ -101,6 +101,33 @@ class FleetTest {
     }
 
     @Test
+    void a_member_exists_if_any_proxy_has_seen_its_heartbeats() throws IOException {
+        one.heartbeat("a", 0, 0);
+        assertThat(one.fleet.mayHaveMember(GROUP, "b")).isFalse();
+        exchange();
+        assertThat(other.fleet.mayHaveMember(GROUP, "a")).isTrue();
+        assertThat(other.fleet.mayHaveMember(GROUP, "b")).isFalse();
+
+        other.heartbeat("b", 0, 1);
+        exchange();
+        assertThat(List.of("a", "b", "invented"))
+                .filteredOn(member -> one.fleet.mayHaveMember(GROUP, member))
+                .containsExactly("a", "b");
+        assertThat(one.fleet.mayHaveMember("classic", "any")).isTrue();
+    }
+
+    @Test
+    void any_member_may_exist_while_summaries_are_missing() {
+        one.heartbeat("a", 0, 0);
+        one.fleet.receive(GROUP, new byte[] {1});
+        assertThat(one.fleet.mayHaveMember(GROUP, "b")).isTrue();
+
+        other.heartbeat("b", 0, 1);
+        other.fleet.join("main", Map.of("fleet.topic", ""), "127.0.0.1:9");
+        assertThat(other.fleet.mayHaveMember(GROUP, "a")).isTrue();
+    }
+
+    @Test
     void members_of_a_proxy_that_is_gone_disappear_after_three_intervals() throws IOException {
         one.heartbeat("a", 0, 0);
         other.heartbeat("b", 0, 1);

@@ -46,18 +46,19 @@ class PushTelemetryFilterTest {
             new MetricsCollector("main", Duration.ofSeconds(10), share, listener, System::nanoTime);
     private final Telemetry telemetry = new Telemetry(
             new Subscription(TelemetrySettings.DEFAULT),
-            new ReportAuthorizer(Optional.empty(), share, System::nanoTime),
             collector,
             Optional.empty(),
             share,
             listener,
             System::nanoTime);
+    private final ReportAuthorizer authorizer =
+            new ReportAuthorizer((group, member) -> !group.equals("without-member"), share, System::nanoTime);
     private final StubBroker broker = StubBroker.kafka43();
     private final ScriptedConnection connection = new ScriptedConnection(
             broker,
             client -> List.of(
                     new SubscriptionFilter(client, telemetry.subscription()),
-                    new PushTelemetryFilter(client, telemetry)));
+                    new PushTelemetryFilter(client, telemetry, authorizer)));
 
     @BeforeEach
     void allowAllGroups() {
@@ -85,12 +86,21 @@ class PushTelemetryFilterTest {
     }
 
     @Test
-    void the_broker_is_asked_once_whether_a_client_may_read_a_group() throws InterruptedException {
+    void the_broker_is_only_asked_about_the_first_report_and_need_not_be_the_coordinator() throws InterruptedException {
         assertThat(push("shop", telemetry.subscription().id())).isEqualTo(Errors.NONE);
         assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(STORED);
+        int requests = broker.received().size();
         push("shop", telemetry.subscription().id());
 
-        assertThat(broker.received(ApiKeys.HEARTBEAT)).hasSize(1);
+        assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(STORED);
+        assertThat(broker.received()).hasSize(requests);
+    }
+
+    @Test
+    void metrics_are_ignored_if_heartbeats_show_that_their_member_does_not_exist() {
+        assertThat(push("without-member", telemetry.subscription().id())).isEqualTo(Errors.NONE);
+
+        assertThat(results).containsExactly(DropReason.NOT_A_MEMBER.name());
     }
 
     @Test
