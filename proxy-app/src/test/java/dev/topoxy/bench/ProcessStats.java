@@ -2,14 +2,19 @@ package dev.topoxy.bench;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Process statistics from {@code /proc}. */
+/** Process statistics from {@code /proc} and {@code jcmd}. */
 record ProcessStats(long pid) {
 
     /** The kernel constant {@code USER_HZ}, which is 100 on all platforms that Java supports. */
     private static final double TICKS_PER_SECOND = 100;
+
+    private static final Pattern USED = Pattern.compile("generation .*used (\\d+)K");
 
     /** Returns the processor time since the start of the process, in user and kernel mode. */
     double cpuSeconds() {
@@ -30,6 +35,29 @@ record ProcessStats(long pid) {
 
     double peakRssMebibytes() {
         return status("VmHWM");
+    }
+
+    /** Returns the heap that a JVM uses after a garbage collection. */
+    double heapMebibytes() {
+        jcmd("GC.run");
+        Matcher used = USED.matcher(jcmd("GC.heap_info"));
+        double kibibytes = 0;
+        while (used.find()) {
+            kibibytes += Long.parseLong(used.group(1));
+        }
+        return kibibytes / 1024;
+    }
+
+    private String jcmd(String command) {
+        String program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        try {
+            Process process = new ProcessBuilder(program, Long.toString(pid), command)
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private double status(String field) {

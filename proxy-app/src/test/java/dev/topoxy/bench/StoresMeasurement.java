@@ -7,16 +7,12 @@ import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Measures the time from exec until Topoxy has loaded its stored descriptions, and the heap in use afterwards. Compares
@@ -27,7 +23,6 @@ final class StoresMeasurement {
     private static final int GROUPS = 10_000;
     private static final double NANOS_PER_MILLI = 1e6;
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
-    private static final Pattern USED = Pattern.compile("generation .*used (\\d+)K");
 
     private final Testbed testbed;
     private final BenchResults samples;
@@ -91,7 +86,7 @@ final class StoresMeasurement {
                     awaitRead(log, jvm);
                 }
                 add(subject, round, BenchMetric.READY_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI);
-                add(subject, round, BenchMetric.HEAP_MEBIBYTES, heapMebibytes(jvm.pid()));
+                add(subject, round, BenchMetric.HEAP_MEBIBYTES, new ProcessStats(jvm.pid()).heapMebibytes());
                 add(subject, round, BenchMetric.RSS_MEBIBYTES, new ProcessStats(jvm.pid()).rssMebibytes());
                 add(subject, round, BenchMetric.PEAK_RSS_MEBIBYTES, new ProcessStats(jvm.pid()).peakRssMebibytes());
             }
@@ -118,28 +113,5 @@ final class StoresMeasurement {
             LockSupport.parkNanos(1_000_000);
         }
         throw new IllegalStateException("The topic was not read\n" + jvm.logTail());
-    }
-
-    /** Returns the heap in use after a garbage collection. */
-    private static double heapMebibytes(long pid) {
-        jcmd(pid, "GC.run");
-        Matcher used = USED.matcher(jcmd(pid, "GC.heap_info"));
-        double kibibytes = 0;
-        while (used.find()) {
-            kibibytes += Long.parseLong(used.group(1));
-        }
-        return kibibytes / 1024;
-    }
-
-    private static String jcmd(long pid, String command) {
-        String program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        try {
-            Process process = new ProcessBuilder(program, Long.toString(pid), command)
-                    .redirectErrorStream(true)
-                    .start();
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
