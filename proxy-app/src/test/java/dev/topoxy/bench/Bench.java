@@ -78,6 +78,7 @@ final class Bench {
             runIfSelected(Workloads.START, () -> measureStart(testbed));
             runIfSelected(Workloads.STORES, () -> measureStores(testbed));
             runIfSelected(Workloads.HEARTBEATS, () -> measureHeartbeats(testbed));
+            runIfSelected(Workloads.TELEMETRY, () -> measureTelemetry(testbed));
             runIfSelected(Workloads.PAGE, () -> measurePage(testbed));
         }
         print("Results: " + options.out().resolve("latest.md"));
@@ -218,6 +219,18 @@ final class Bench {
                 print("heartbeats, round " + round);
                 heartbeats.round(round);
             }
+        }
+    }
+
+    private void measureTelemetry(Testbed testbed) throws IOException {
+        try (TelemetryMeasurement telemetry = new TelemetryMeasurement(testbed, samples)) {
+            print("telemetry: members join ...");
+            telemetry.prepare();
+            for (int round = 0; round <= options.rounds(); round++) {
+                print("telemetry, round " + round);
+                telemetry.round(round);
+            }
+            telemetry.finish();
         }
     }
 

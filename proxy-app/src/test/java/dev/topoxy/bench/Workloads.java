@@ -15,6 +15,9 @@ final class Workloads {
     /** Measures heartbeats with few and with many groups; see {@link HeartbeatsMeasurement}. */
     static final String HEARTBEATS = "heartbeats";
 
+    /** Measures the cost of live metrics; see {@link TelemetryMeasurement}. */
+    static final String TELEMETRY = "telemetry";
+
     /** Measures how long the web page takes to open; see {@link PageMeasurement}. */
     static final String PAGE = "page";
 
@@ -44,7 +47,7 @@ final class Workloads {
     private Workloads() {}
 
     static List<String> names() {
-        return Stream.concat(ALL.stream().map(Workload::name), Stream.of(START, STORES, HEARTBEATS, PAGE))
+        return Stream.concat(ALL.stream().map(Workload::name), Stream.of(START, STORES, HEARTBEATS, TELEMETRY, PAGE))
                 .toList();
     }
 
