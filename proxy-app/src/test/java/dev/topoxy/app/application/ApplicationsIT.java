@@ -134,6 +134,11 @@ class ApplicationsIT {
             assertThat(application.path("problems")).hasSize(1);
             assertThat(application.at("/problems/0/kind").asText()).isEqualTo("member_removed");
 
+            Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(shown.exported())
+                    .containsPattern("topoxy_application_records_consumed_total\\{.*group=\"watched\".*} 100\\b")
+                    .contains("topoxy_application_lag_records{")
+                    .doesNotContain("StreamThread"));
+
             proxy.restart();
             awaitSameAsBroker(kafka, 1);
             Awaitility.await()

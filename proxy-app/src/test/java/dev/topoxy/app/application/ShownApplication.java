@@ -36,9 +36,18 @@ final class ShownApplication {
     }
 
     JsonNode details() throws IOException, InterruptedException {
-        URI address = URI.create("http://" + admin + "/api/v1/clusters/main/applications/" + name);
-        return MAPPER.readTree(HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
-                .body());
+        return MAPPER.readTree(get("/api/v1/clusters/main/applications/" + name));
+    }
+
+    /** Returns the live metrics of all applications in the Prometheus format. */
+    String exported() throws IOException, InterruptedException {
+        return get("/metrics/applications");
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        URI address = URI.create("http://" + admin + path);
+        return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     /** Returns the active tasks of each member. */
