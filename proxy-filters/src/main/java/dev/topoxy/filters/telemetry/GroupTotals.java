@@ -41,8 +41,8 @@ final class GroupTotals {
         return report.values().keySet().stream()
                 .filter(GroupTotals::isCounted)
                 .map(GroupTotals::flowOf)
-                .distinct()
                 .filter(flow -> !sums.containsKey(flow))
+                .distinct()
                 .limit(Math.max(0, MAX_FLOWS - sums.size()))
                 .mapToLong(GroupTotals::bytesOf)
                 .sum();
@@ -72,7 +72,7 @@ final class GroupTotals {
             return;
         }
         SeriesKey flow = flowOf(series);
-        boolean isSeparate = sums.containsKey(flow) || sums.size() < MAX_FLOWS;
+        boolean isSeparate = sums.size() < MAX_FLOWS || sums.containsKey(flow);
         SeriesKey total = isSeparate ? flow : SeriesKey.of(flow.metric());
         if (!sums.containsKey(total)) {
             bytes += bytesOf(total);

@@ -15,6 +15,6 @@ record Payload(byte[] bytes, boolean compressed) {
     /** Returns a stream of the uncompressed metrics, which must be closed to release native memory. */
     InputStream open() throws IOException {
         InputStream raw = new ByteArrayInputStream(bytes);
-        return compressed && bytes.length > 0 ? new GZIPInputStream(raw, 4096) : raw;
+        return compressed && bytes.length > 0 ? new GZIPInputStream(raw) : raw;
     }
 }

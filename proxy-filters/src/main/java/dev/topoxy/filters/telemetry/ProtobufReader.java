@@ -18,7 +18,8 @@ final class ProtobufReader {
         void field(int number) throws IOException;
     }
 
-    private static final int MAX_TEXT_BYTES = 512;
+    static final int MAX_TEXT_BYTES = 512;
+
     private static final int MAX_VARINT_BITS = 64;
 
     private static final int VARINT = 0;
@@ -28,7 +29,7 @@ final class ProtobufReader {
 
     private final InputStream in;
     private final long maxBytes;
-    private final byte[] buffer = new byte[4096];
+    private final byte[] buffer;
     private int position;
     private int limit;
 
@@ -44,8 +45,10 @@ final class ProtobufReader {
      * Creates a reader.
      *
      * @param maxBytes maximum number of bytes to read from the stream
+     * @param bufferBytes number of bytes to read ahead, at least {@link #MAX_TEXT_BYTES}
      */
-    ProtobufReader(InputStream in, long maxBytes) {
+    ProtobufReader(InputStream in, long maxBytes, int bufferBytes) {
+        this.buffer = new byte[bufferBytes];
         this.in = in;
         this.maxBytes = maxBytes;
     }
@@ -143,6 +146,9 @@ final class ProtobufReader {
     }
 
     private long readRawVarint() throws IOException {
+        if (position < limit && buffer[position] >= 0) {
+            return buffer[position++];
+        }
         long value = 0;
         for (int shift = 0; shift < MAX_VARINT_BITS; shift += 7) {
             require(1);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -83,19 +84,9 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
         byte[] bytes = Utils.toArray(request.metrics());
         Payload payload = new Payload(bytes, request.compressionType() == Payload.GZIP);
         PushedMetrics.Sender sender = PushedMetricsReader.readSender(payload);
-        String clientId = call.context().clientId();
-        clientId = clientId.substring(0, Math.min(clientId.length(), MAX_CLIENT_ID_LENGTH));
-        Map<String, String> attributes = Map.of(
-                "service.name",
-                sender.groupId().isEmpty() ? clientId : sender.groupId(),
-                "service.instance.id",
-                request.clientInstanceId().toString(),
-                "messaging.client.id",
-                clientId,
-                "kafka.cluster.name",
-                call.connection().clusterName());
+        Uuid instanceId = request.clientInstanceId();
         if (sender.groupId().isEmpty()) {
-            telemetry.forwarder().ifPresent(forwarder -> forwarder.submit(payload, attributes));
+            forward(payload, sender, instanceId, call);
             return;
         }
         // The broker may respond late, because it handles the requests of a connection in order.
@@ -103,18 +94,36 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
             telemetry.listener().pushDropped(DropReason.NO_MEMORY);
             return;
         }
-        MetricsCollector.Push push = new MetricsCollector.Push(sender, clientId, request.terminating(), payload, now);
+        MetricsCollector.Push push =
+                new MetricsCollector.Push(sender, clientId(call), request.terminating(), payload, now);
         CompletableFuture<Void> unused = authorizer
-                .mayReport(sender, request.clientInstanceId(), call)
+                .mayReport(sender, instanceId, call)
                 .handle((allowed, failure) -> {
                     telemetry.share().release(bytes.length);
                     if (failure == null && allowed) {
                         telemetry.collector().submit(push);
-                        telemetry.forwarder().ifPresent(forwarder -> forwarder.submit(payload, attributes));
+                        forward(payload, sender, instanceId, call);
                     } else {
                         telemetry.listener().pushDropped(DropReason.NOT_A_MEMBER);
                     }
                     return null;
                 });
+    }
+
+    private void forward(Payload payload, PushedMetrics.Sender sender, Uuid instanceId, Call call) {
+        if (telemetry.forwarder().isEmpty()) {
+            return;
+        }
+        Map<String, String> attributes = Map.of(
+                "service.name", sender.groupId().isEmpty() ? clientId(call) : sender.groupId(),
+                "service.instance.id", instanceId.toString(),
+                "messaging.client.id", clientId(call),
+                "kafka.cluster.name", call.connection().clusterName());
+        telemetry.forwarder().get().submit(payload, attributes);
+    }
+
+    private static String clientId(Call call) {
+        String clientId = call.context().clientId();
+        return clientId.substring(0, Math.min(clientId.length(), MAX_CLIENT_ID_LENGTH));
     }
 }

@@ -23,6 +23,8 @@ final class PushedMetricsReader {
     /** A consumer with 5,000 partitions sends 1.5 MB. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
+    private static final int BUFFER_BYTES = 4096;
+
     private final ProtobufReader in;
     private final boolean stopAtSender;
     private final long maxHeapBytes;
@@ -56,8 +58,8 @@ final class PushedMetricsReader {
     /** Returns who sent a push. Reads only the beginning, which takes a few microseconds for members. */
     static PushedMetrics.Sender readSender(Payload payload) throws IOException {
         try (InputStream stream = payload.open()) {
-            PushedMetricsReader reader =
-                    new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES_TO_SENDER), true, MAX_BYTES_TO_SENDER);
+            ProtobufReader in = new ProtobufReader(stream, MAX_BYTES_TO_SENDER, ProtobufReader.MAX_TEXT_BYTES);
+            PushedMetricsReader reader = new PushedMetricsReader(in, true, MAX_BYTES_TO_SENDER);
             try {
                 reader.in.readStream(reader::metricsData);
             } catch (PushTooLargeException e) {
@@ -82,7 +84,7 @@ final class PushedMetricsReader {
     static PushedMetrics read(Payload payload, long maxHeapBytes) throws IOException {
         try (InputStream stream = payload.open()) {
             PushedMetricsReader reader =
-                    new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES), false, maxHeapBytes);
+                    new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES, BUFFER_BYTES), false, maxHeapBytes);
             reader.in.readStream(reader::metricsData);
             return new PushedMetrics(reader.processId, reader.cleanedValues(), reader.nameBytes, reader.ageNanos);
         }
@@ -235,18 +237,18 @@ final class PushedMetricsReader {
                 dotted.put(each.topic().replace('.', '_'), each.topic());
             }
         }
-        boolean streams = values.containsKey(SeriesKey.of(ClientMetric.THREAD_STATE));
-        if (dotted.isEmpty() && !streams) {
+        if (values.containsKey(SeriesKey.of(ClientMetric.THREAD_STATE))) {
+            values.keySet()
+                    .removeIf(series -> series.metric() == ClientMetric.RECORDS_FETCHED
+                            || series.metric() == ClientMetric.BYTES_FETCHED);
+        }
+        if (dotted.isEmpty()) {
             return values;
         }
         Map<SeriesKey, Double> cleaned = new LinkedHashMap<>();
         values.forEach((series, reported) -> {
-            boolean fetched =
-                    series.metric() == ClientMetric.RECORDS_FETCHED || series.metric() == ClientMetric.BYTES_FETCHED;
-            if (!fetched || !streams) {
-                String realTopic = dotted.get(series.topic());
-                cleaned.put(realTopic == null ? series : series.withTopic(realTopic), reported);
-            }
+            String realTopic = dotted.get(series.topic());
+            cleaned.put(realTopic == null ? series : series.withTopic(realTopic), reported);
         });
         return cleaned;
     }

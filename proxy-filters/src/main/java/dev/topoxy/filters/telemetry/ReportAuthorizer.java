@@ -74,10 +74,12 @@ final class ReportAuthorizer {
             return CompletableFuture.completedFuture(false);
         }
         Uuid bound = instanceIds.get(sender);
-        CompletableFuture<Boolean> plausible = bound == null
-                ? MemberProbes.mayBeMember(call, sender.groupId(), sender.memberId())
-                : CompletableFuture.completedFuture(bound.equals(instanceId));
-        return plausible.thenApply(isPlausible -> isPlausible
-                && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first)));
+        if (bound != null) {
+            // Only reports of the bound client extend the binding.
+            return CompletableFuture.completedFuture(bound.equals(instanceId) && instanceIds.use(sender) != null);
+        }
+        return MemberProbes.mayBeMember(call, sender.groupId(), sender.memberId())
+                .thenApply(mayExist -> mayExist
+                        && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first)));
     }
 }
