@@ -6,13 +6,15 @@ import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.Queue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,6 +36,9 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
 
     /** The time for which the history of a group without reports is kept. */
     private static final Duration HISTORY = Duration.ofHours(1);
+
+    /** Size of the waiting pushes at which they are decoded without further delay. */
+    private static final int BATCH_BYTES = 64 * 1024;
 
     private static final int MAX_QUEUE = 1_000;
     private static final int IDLE_SECONDS = 60;
@@ -70,35 +75,48 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
     private final EvictingMap<String, GroupMetrics> groups;
     private final TelemetryListener listener;
     private final LongSupplier nanoTime;
-    private final ThreadPoolExecutor decoder;
+    private final ScheduledThreadPoolExecutor decoder;
+    private final Duration linger;
+
+    /** Pushes that wait for the decoder. Also the lock for {@link #waitingBytes}. */
+    private final List<Push> waiting = new ArrayList<>();
+
+    private long waitingBytes;
 
     /**
      * Creates a collector without metrics.
      *
      * @param interval time between two reports of a client
+     * @param linger maximum time for which a push waits for others
      * @param share heap share that provides the memory
      * @param nanoTime clock like {@link System#nanoTime}
      */
     MetricsCollector(
-            String clusterName, Duration interval, HeapShare share, TelemetryListener listener, LongSupplier nanoTime) {
+            String clusterName,
+            Duration interval,
+            Duration linger,
+            HeapShare share,
+            TelemetryListener listener,
+            LongSupplier nanoTime) {
+        this.linger = linger;
         this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         this.share = share;
         this.groups =
                 new EvictingMap<>(share, (groupId, group) -> HeapSize.of(groupId) + group.bytes(), HISTORY, nanoTime);
         this.listener = listener;
         this.nanoTime = nanoTime;
-        this.decoder =
-                new ThreadPoolExecutor(
-                        1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUE), task -> {
-                            Thread thread = new Thread(task, "telemetry-" + clusterName);
-                            thread.setDaemon(true);
-                            return thread;
-                        }) {
-                    @Override
-                    protected void terminated() {
-                        groups.clear();
-                    }
-                };
+        ThreadFactory threads = task -> {
+            Thread thread = new Thread(task, "telemetry-" + clusterName);
+            thread.setDaemon(true);
+            return thread;
+        };
+        this.decoder = new ScheduledThreadPoolExecutor(1, threads) {
+            @Override
+            protected void terminated() {
+                groups.clear();
+            }
+        };
+        decoder.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         decoder.allowCoreThreadTimeOut(true);
     }
 
@@ -107,19 +125,39 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
         long bytes = push.heapBytes();
         if (!share.tryAcquireQuietly(bytes)) {
             listener.pushDropped(DropReason.NO_MEMORY);
-            return;
-        }
-        try {
-            decoder.execute(() -> {
-                try {
-                    decode(push);
-                } finally {
-                    share.release(bytes);
-                }
-            });
-        } catch (RejectedExecutionException e) {
+        } else if (!tryEnqueue(push, bytes)) {
             share.release(bytes);
             listener.pushDropped(DropReason.QUEUE_FULL);
+        }
+    }
+
+    /** Adds a push to the next batch. Decoding single pushes takes far more CPU time, because the caches are cold. */
+    private boolean tryEnqueue(Push push, long bytes) {
+        synchronized (waiting) {
+            if (waiting.size() == MAX_QUEUE || decoder.isShutdown()) {
+                return false;
+            }
+            if (waitingBytes < BATCH_BYTES && waitingBytes + bytes >= BATCH_BYTES) {
+                decoder.execute(this::decodeWaiting);
+            } else if (waiting.isEmpty() && decoder.getQueue().isEmpty()) {
+                var unused = decoder.schedule(this::decodeWaiting, linger.toNanos(), TimeUnit.NANOSECONDS);
+            }
+            waiting.add(push);
+            waitingBytes += bytes;
+            return true;
+        }
+    }
+
+    private void decodeWaiting() {
+        Queue<Push> batch;
+        synchronized (waiting) {
+            batch = new ArrayDeque<>(waiting);
+            waiting.clear();
+            waitingBytes = 0;
+        }
+        for (Push push = batch.poll(); push != null; push = batch.poll()) {
+            decode(push);
+            share.release(push.heapBytes());
         }
     }
 
@@ -277,6 +315,8 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
     /** Ends the thread after it has decoded the pushes in the queue. Then removes all metrics. */
     @Override
     public void close() {
-        decoder.shutdown();
+        synchronized (waiting) {
+            decoder.shutdown();
+        }
     }
 }

@@ -4,10 +4,14 @@ import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.http.HttpSender;
+import java.time.Duration;
 import java.util.List;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
 public final class TelemetryFilters implements AutoCloseable {
+
+    /** Maximum time for which a push waits to be decoded together with others. */
+    private static final Duration LINGER = Duration.ofMillis(500);
 
     private final Telemetry telemetry;
 
@@ -17,6 +21,7 @@ public final class TelemetryFilters implements AutoCloseable {
                 new MetricsCollector(
                         clusterName,
                         settings.interval(),
+                        LINGER,
                         HeapShare.of(HeapOwner.TELEMETRY),
                         listener,
                         System::nanoTime),

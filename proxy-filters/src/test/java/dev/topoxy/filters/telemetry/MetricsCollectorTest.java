@@ -22,7 +22,7 @@ class MetricsCollectorTest {
     private final LinkedBlockingQueue<String> results = new LinkedBlockingQueue<>();
     private final AtomicLong now = new AtomicLong();
     private final MetricsCollector collector =
-            new MetricsCollector("main", Duration.ofSeconds(10), share, new Results(), now::get);
+            new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, new Results(), now::get);
 
     private final class Results implements TelemetryListener {
         @Override
@@ -129,6 +129,22 @@ class MetricsCollectorTest {
                         .sum("stream.failed.stream.threads", 1, Map.of(), age)
                         .payload());
         return collector.current(groupId).orElseThrow().processes().get(0).failedThreads();
+    }
+
+    @Test
+    void a_burst_of_pushes_is_decoded_before_it_fills_the_share() throws InterruptedException {
+        Payload payload = Otlp.ofMember("shop", "m")
+                .gauge("stream.thread.thread.state", 4, Map.of("thread_id", "t".repeat(40_000)))
+                .payload();
+        var push = new MetricsCollector.Push(new PushedMetrics.Sender("shop", "m"), "client", false, payload, 0);
+        Duration linger = Duration.ofMinutes(1);
+        try (var lingering = new MetricsCollector("main", linger, linger, share, new Results(), now::get)) {
+            lingering.submit(push);
+            lingering.submit(push);
+
+            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
+            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
+        }
     }
 
     /** Another cluster can use the memory then. */

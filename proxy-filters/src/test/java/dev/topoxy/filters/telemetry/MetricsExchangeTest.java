@@ -28,7 +28,7 @@ class MetricsExchangeTest {
         private final Uuid id = Uuid.randomUuid();
         private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
         private final MetricsCollector collector =
-                new MetricsCollector("main", Duration.ofSeconds(10), share, this, now::get);
+                new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, this, now::get);
         private final MetricsExchange exchange = new MetricsExchange(collector, now::get);
         private final Semaphore stored = new Semaphore(0);
 

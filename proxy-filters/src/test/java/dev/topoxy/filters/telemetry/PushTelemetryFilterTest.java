@@ -43,7 +43,7 @@ class PushTelemetryFilterTest {
     };
     private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
     private final MetricsCollector collector =
-            new MetricsCollector("main", Duration.ofSeconds(10), share, listener, System::nanoTime);
+            new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, listener, System::nanoTime);
     private final Telemetry telemetry = new Telemetry(
             new Subscription(TelemetrySettings.DEFAULT),
             collector,
