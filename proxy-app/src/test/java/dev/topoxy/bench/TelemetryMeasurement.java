@@ -100,7 +100,8 @@ final class TelemetryMeasurement implements AutoCloseable {
     void finish() throws IOException {
         add(1, BenchMetric.HEAP_MEBIBYTES, process.heapMebibytes() - heapWithoutMetrics);
         if (dropped() > droppedInWarmUp) {
-            throw new IllegalStateException("The proxy dropped reports\n" + proxy.jvm().logTail());
+            throw new IllegalStateException(
+                    "The proxy dropped reports\n" + proxy.jvm().logTail());
         }
     }
 

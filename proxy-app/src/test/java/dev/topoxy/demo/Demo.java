@@ -126,7 +126,8 @@ final class Demo {
             NativeTopology.awaitAvailable(bootstrap, SHOP);
             say("Both are running. Waiting for their first numbers ...");
             showLag(admin);
-            say("The shop cannot keep up with the busiest partition. Select \"shop\" on the page to watch its lag grow.");
+            say(
+                    "The shop cannot keep up with the busiest partition. Select \"shop\" on the page to watch its lag grow.");
             say("Topoxy ignores short peaks, so it takes about five minutes to report this as a problem.");
             say("");
             if (exit) {
@@ -151,7 +152,8 @@ final class Demo {
                         () -> lagOfOrders(admin),
                         found -> found.size() == PARTITIONS && Collections.max(found.values()) >= VISIBLE_LAG);
         say("");
-        lags.forEach((partition, lag) -> say("    orders, partition %d: %,7d records behind".formatted(partition, lag)));
+        lags.forEach(
+                (partition, lag) -> say("    orders, partition %d: %,7d records behind".formatted(partition, lag)));
         say("");
     }
 
@@ -162,7 +164,8 @@ final class Demo {
             for (JsonNode topic : new ObjectMapper().readTree(body).path("topics")) {
                 if (topic.path("topic").asText().equals("orders")) {
                     for (JsonNode each : topic.path("partitions")) {
-                        lags.put(each.path("partition").asInt(), each.path("lag").asLong());
+                        lags.put(
+                                each.path("partition").asInt(), each.path("lag").asLong());
                     }
                 }
             }

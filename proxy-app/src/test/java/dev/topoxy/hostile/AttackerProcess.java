@@ -49,7 +49,9 @@ public final class AttackerProcess {
         ParentWatch.start();
         Target target = new Target(args[0], args[1], args[2]);
         Instant end = Instant.now().plus(Duration.parse(args[3]));
-        List<Attack> attacks = List.of(args).subList(4, args.length).stream().map(Attack::named).toList();
+        List<Attack> attacks = List.of(args).subList(4, args.length).stream()
+                .map(Attack::named)
+                .toList();
         new Attacks(target).run(attacks, CONCURRENT_ATTACKS, () -> Instant.now().isAfter(end));
     }
 }

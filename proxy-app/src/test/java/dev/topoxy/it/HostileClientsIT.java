@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.hostile.Attack;
-import dev.topoxy.hostile.Attacks;
 import dev.topoxy.hostile.AttackerProcess;
+import dev.topoxy.hostile.Attacks;
 import dev.topoxy.hostile.Target;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
@@ -18,16 +18,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.LinkedHashMap;
-import org.assertj.core.api.ThrowingConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -129,8 +129,9 @@ class HostileClientsIT {
             attacks.run(List.copyOf(attackByShare.values()), attackByShare.size(), () -> true);
 
             assertThat(attacks.outcomes())
-                    .allSatisfy((attack, outcomes) ->
-                            assertThat(outcomes.counts()).as(attack).doesNotContainKeys(UNCLEAR.toArray(String[]::new)));
+                    .allSatisfy((attack, outcomes) -> assertThat(outcomes.counts())
+                            .as(attack)
+                            .doesNotContainKeys(UNCLEAR.toArray(String[]::new)));
         });
     }
 
@@ -193,7 +194,8 @@ class HostileClientsIT {
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path config = Files.writeString(log.resolveSibling(name + ".yaml"), """
+        Path config = Files.writeString(
+                log.resolveSibling(name + ".yaml"), """
                 admin:
                   listen: %s
                 clusters:

@@ -107,12 +107,15 @@ class LiveMetricsIT {
             }
 
             awaitAsserted(() -> {
-                ApplicationMetrics metrics = proxy.metrics().current("live.flows").orElseThrow();
+                ApplicationMetrics metrics =
+                        proxy.metrics().current("live.flows").orElseThrow();
                 assertThat(metrics.threads()).singleElement().satisfies(thread -> {
                     assertThat(thread.state()).contains(State.RUNNING);
                     assertThat(thread.busy().orElseThrow()).isBetween(0.0, 1.0);
                 });
-                assertThat(metrics.lags()).extracting(ApplicationMetrics.Lag::topic).contains(orders);
+                assertThat(metrics.lags())
+                        .extracting(ApplicationMetrics.Lag::topic)
+                        .contains(orders);
                 assertThat(metrics.latencies()).isNotEmpty();
                 assertThat(metrics.tasks()).hasSize(4);
             });
@@ -261,10 +264,12 @@ class LiveMetricsIT {
                     == 2);
 
             awaitAsserted(() -> {
-                ApplicationMetrics metrics = proxy.metrics().current("live.standby").orElseThrow();
+                ApplicationMetrics metrics =
+                        proxy.metrics().current("live.standby").orElseThrow();
                 for (StreamsApp app : List.of(one, two)) {
                     String member = metrics.threads().stream()
-                            .filter(thread -> thread.clientId().equals(thread(app).consumerClientId()))
+                            .filter(thread ->
+                                    thread.clientId().equals(thread(app).consumerClientId()))
                             .map(ApplicationMetrics.StreamThread::memberId)
                             .findFirst()
                             .orElseThrow();

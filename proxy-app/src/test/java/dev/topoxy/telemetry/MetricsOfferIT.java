@@ -1,6 +1,5 @@
 package dev.topoxy.telemetry;
 
-import static dev.topoxy.testkit.RawReporter.metric;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.ClusterSpec;

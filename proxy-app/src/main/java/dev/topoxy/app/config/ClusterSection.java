@@ -39,8 +39,8 @@ final class ClusterSection {
                     "is not a name: specify up to 100 letters, digits, '.', '_' or '-'"),
             "main",
             "Name of the cluster in logs, metrics and the API. Required if there are several clusters.");
-    static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS =
-            ConfigKey.required("bootstrap.servers", Types.HOST_PORTS, "Addresses of one or more brokers of the cluster.");
+    static final ConfigKey<List<HostPort>> BOOTSTRAP_SERVERS = ConfigKey.required(
+            "bootstrap.servers", Types.HOST_PORTS, "Addresses of one or more brokers of the cluster.");
     static final ConfigKey<HostPort> LISTEN = ConfigKey.of(
             "listen",
             Types.HOST_PORT,

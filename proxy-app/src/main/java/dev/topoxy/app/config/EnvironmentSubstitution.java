@@ -32,8 +32,7 @@ final class EnvironmentSubstitution {
             } else if (text.startsWith("${", at)) {
                 int end = text.indexOf('}', at);
                 if (end < 0) {
-                    throw new IllegalArgumentException(
-                            "'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
+                    throw new IllegalArgumentException("'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
                 }
                 out.append(value(text.substring(at + 2, end)));
                 at = end + 1;

@@ -147,7 +147,8 @@ final class TlsSection {
             return text;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is not a list of rules: specify DEFAULT, or rules like RULE:^CN=([^,]+),.*$/$1/", e);
+                    "'" + text + "' is not a list of rules: specify DEFAULT, or rules like RULE:^CN=([^,]+),.*$/$1/",
+                    e);
         }
     }
 

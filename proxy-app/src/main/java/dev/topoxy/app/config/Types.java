@@ -24,7 +24,8 @@ final class Types {
 
     static final Single<String> TEXT = new Single<>("text", text -> text);
 
-    static final Single<String> NON_EMPTY_TEXT = matching("text", Pattern.compile("(?s).+"), "is empty: specify a value");
+    static final Single<String> NON_EMPTY_TEXT =
+            matching("text", Pattern.compile("(?s).+"), "is empty: specify a value");
 
     static final Single<String> SECRET = new Single<>("text", text -> {
         if (text.isEmpty()) {

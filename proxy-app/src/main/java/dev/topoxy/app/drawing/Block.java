@@ -76,7 +76,9 @@ final class Block {
         Map<Element, List<Element>> joins = new HashMap<>();
         for (Element element : elements) {
             List<Element> users = element.isStore() ? element.predecessors() : List.of();
-            if (users.size() == 2 && users.stream().noneMatch(joins::containsKey) && isJoin(users.get(0), users.get(1))) {
+            if (users.size() == 2
+                    && users.stream().noneMatch(joins::containsKey)
+                    && isJoin(users.get(0), users.get(1))) {
                 users.forEach(side -> joins.put(side, users));
             }
         }
@@ -124,7 +126,8 @@ final class Block {
     }
 
     private int preferredY(Element store) {
-        double steps = store.incoming().stream().mapToInt(this::startY).average().orElseThrow();
+        double steps =
+                store.incoming().stream().mapToInt(this::startY).average().orElseThrow();
         return (int) steps - store.height() / 2;
     }
 

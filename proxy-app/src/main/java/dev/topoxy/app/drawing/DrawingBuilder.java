@@ -116,7 +116,9 @@ final class DrawingBuilder {
         return new Shape(
                 id(element),
                 kind,
-                frame == Graph.NO_FRAME ? Optional.empty() : Optional.of(frames.get(frame).id()),
+                frame == Graph.NO_FRAME
+                        ? Optional.empty()
+                        : Optional.of(frames.get(frame).id()),
                 kind == Kind.STEPS ? "" : element.first().name(),
                 element.label(),
                 role(element),

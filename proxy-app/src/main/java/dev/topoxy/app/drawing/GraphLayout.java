@@ -93,7 +93,8 @@ final class GraphLayout {
 
     private static boolean leadsLeft(Link link, Layout layout) {
         List<Area> boxes = layout.boxes();
-        return boxes.get(link.to().box()).middleX() < boxes.get(link.from().box()).middleX();
+        return boxes.get(link.to().box()).middleX()
+                < boxes.get(link.from().box()).middleX();
     }
 
     /**
@@ -125,7 +126,8 @@ final class GraphLayout {
             }
         }
         for (Link link : graph.links()) {
-            parents[root(parents, frames + link.from().box())] = root(parents, frames + link.to().box());
+            parents[root(parents, frames + link.from().box())] =
+                    root(parents, frames + link.to().box());
         }
         Map<Integer, Part> parts = new TreeMap<>();
         for (int i = 0; i < parents.length; i++) {

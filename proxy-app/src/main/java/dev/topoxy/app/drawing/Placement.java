@@ -64,14 +64,16 @@ final class Placement {
         Element from = connection.from();
         Integer link = linkNumbers.get(connection);
         if (link == null) {
-            return Point.moved(block(from).route(connection), box(from).x(), box(from).y());
+            return Point.moved(
+                    block(from).route(connection), box(from).x(), box(from).y());
         }
         List<Point> points = new ArrayList<>(layout.links().get(link));
         if (!connection.to().isStore()) {
             // Links end at the borders of blocks, which can be taller than their steps.
             int last = points.size() - 1;
             points.set(0, new Point(points.get(0).x(), area(from).bottom()));
-            points.set(last, new Point(points.get(last).x(), area(connection.to()).y()));
+            points.set(
+                    last, new Point(points.get(last).x(), area(connection.to()).y()));
         }
         return points;
     }

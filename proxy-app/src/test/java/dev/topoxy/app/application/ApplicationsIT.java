@@ -124,7 +124,10 @@ class ApplicationsIT {
             Awaitility.await()
                     .atMost(AWAIT_TIMEOUT)
                     .until(() -> shown.details().has("lag")
-                            && shown.details().path("problems").findValuesAsText("kind").equals(List.of("member_removed")));
+                            && shown.details()
+                                    .path("problems")
+                                    .findValuesAsText("kind")
+                                    .equals(List.of("member_removed")));
             JsonNode top = MAPPER.readTree(Command.named("top")
                     .orElseThrow()
                     .run(List.of("--once", "--format", "json", "--admin", "http://" + shown.admin()), Map.of()));
@@ -134,10 +137,13 @@ class ApplicationsIT {
             assertThat(application.path("problems")).hasSize(1);
             assertThat(application.at("/problems/0/kind").asText()).isEqualTo("member_removed");
 
-            Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> assertThat(shown.exported())
-                    .containsPattern("topoxy_application_records_consumed_total\\{.*group=\"watched\".*} 100\\b")
-                    .contains("topoxy_application_lag_records{")
-                    .doesNotContain("StreamThread"));
+            Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(shown.exported())
+                            .containsPattern(
+                                    "topoxy_application_records_consumed_total\\{.*group=\"watched\".*} 100\\b")
+                            .contains("topoxy_application_lag_records{")
+                            .doesNotContain("StreamThread"));
 
             proxy.restart();
             awaitSameAsBroker(kafka, 1);

@@ -248,10 +248,12 @@ class FleetIT {
                                 .path("members"))
                         .hasSize(1);
             });
-            await("warning", () -> assertThat(proxy.jvm().log())
-                    .content()
-                    .contains("topic alone-fleet is not accessible to the proxy's user: grant it Describe,"
-                            + " DescribeConfigs, Read and Write on the topic, and Create"));
+            await(
+                    "warning",
+                    () -> assertThat(proxy.jvm().log())
+                            .content()
+                            .contains("topic alone-fleet is not accessible to the proxy's user: grant it Describe,"
+                                    + " DescribeConfigs, Read and Write on the topic, and Create"));
 
             allow(cluster, "alone-fleet");
             await("topic", () -> assertThat(proxy.jvm().log()).content().contains("Created topic alone-fleet"));

@@ -169,7 +169,8 @@ class DrawingTest {
                 .hasSize(stores)
                 .allSatisfy(store -> assertThat(drawing.edges())
                         .filteredOn(edge -> edge.to().equals(store.id()))
-                        .extracting(edge -> edge.points().get(edge.points().size() - 1).x())
+                        .extracting(edge ->
+                                edge.points().get(edge.points().size() - 1).x())
                         .as("ends of the lines to %s", store.name())
                         .containsOnly(store.area().x(), store.area().right()));
     }

@@ -171,7 +171,8 @@ public final class ChangedTopologyHandler {
                             .setStatus(List.of())));
         }
         member.seen(deployments.nanoTime());
-        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange)).orElseGet(() -> keepWaiting(member, false));
+        return withHeapForJoin(member, () -> joinOrAdvance(member, exchange))
+                .orElseGet(() -> keepWaiting(member, false));
     }
 
     private CompletableFuture<Result> joinOrAdvance(WaitingMember member, Exchange exchange) {
@@ -318,8 +319,9 @@ public final class ChangedTopologyHandler {
                         ? GroupQueries.resetEmptyGroup(exchange.call(), version.groupId())
                                 .thenCompose(done -> join(member, exchange))
                         : CompletableFuture.completedFuture(Optional.<Result>empty()))
-                .thenCompose(result ->
-                        result.isPresent() ? CompletableFuture.completedFuture(result.get()) : keepWaiting(member, false));
+                .thenCompose(result -> result.isPresent()
+                        ? CompletableFuture.completedFuture(result.get())
+                        : keepWaiting(member, false));
     }
 
     /** Asks the broker whether the running version can be replaced. Returns false if that fails. */

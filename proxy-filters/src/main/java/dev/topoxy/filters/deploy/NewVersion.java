@@ -100,7 +100,8 @@ final class NewVersion {
     }
 
     /** Adds a member, or replaces it if it joins again. Returns empty if there are too many members. */
-    synchronized Optional<WaitingMember> add(Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
+    synchronized Optional<WaitingMember> add(
+            Deployment.NewMember details, ByteBuffer join, long decodedBytes, long now) {
         boolean isNewAttempt = !hasMembers(now);
         if (isNewAttempt) {
             Duration time = timeout;

@@ -102,7 +102,10 @@ final class PushDecision {
 
     /** Learns the group's topology if the member has just joined with it. */
     private CompletableFuture<Void> learnTopology(
-            AcceptedMembers.MemberState member, StreamsGroupHeartbeatRequestData request, OptionalLong emptyAt, Call call) {
+            AcceptedMembers.MemberState member,
+            StreamsGroupHeartbeatRequestData request,
+            OptionalLong emptyAt,
+            Call call) {
         StreamsGroupHeartbeatRequestData.Topology joined = request.topology();
         if (joined == null || member.isStale()) {
             return CompletableFuture.completedFuture(null);
