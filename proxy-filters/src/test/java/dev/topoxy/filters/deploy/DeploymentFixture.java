@@ -45,7 +45,7 @@ abstract class DeploymentFixture {
     }
 
     /** Starts the proxy with this setting. */
-    void allow(TopologyChanges changes) {
+    final void allow(TopologyChanges changes) {
         TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
                 store,
                 TopologyDescriptionSettings.memory(),
