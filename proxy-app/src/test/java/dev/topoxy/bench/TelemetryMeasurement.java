@@ -14,6 +14,7 @@ import dev.topoxy.testkit.RawReporter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ final class TelemetryMeasurement implements AutoCloseable {
     /** Reports of each member before the measurement, as many as in ten minutes. */
     private static final int WARM_UP_REPORTS = 60;
 
-    private record Member(RawClient client, RawReporter reporter, byte[] metrics) {}
+    private record Member(RawClient client, RawReporter reporter, ByteBuffer metrics) {}
 
     private final Testbed testbed;
     private final BenchResults samples;
@@ -75,7 +76,7 @@ final class TelemetryMeasurement implements AutoCloseable {
                 RawMember.older(broker, group, id).join(TOPIC);
                 RawClient client = RawClient.connect(proxy.bootstrap(), thread + "-consumer");
                 byte[] metrics = encode(group, id, metrics(thread, i % MEMBERS_PER_GROUP * TASKS));
-                members.add(new Member(client, new RawReporter(client), metrics));
+                members.add(new Member(client, new RawReporter(client), ByteBuffer.wrap(metrics)));
             }
         }
         // The first request for metrics loads a library, whose heap must not count.
@@ -113,7 +114,7 @@ final class TelemetryMeasurement implements AutoCloseable {
     private void report(Duration interval) throws IOException {
         long due = System.nanoTime();
         for (Member member : members) {
-            member.reporter().push(member.metrics());
+            member.reporter().push(member.metrics().array());
             due += interval.toNanos() / MEMBERS;
             LockSupport.parkNanos(due - System.nanoTime());
         }
