@@ -103,7 +103,8 @@ class ChartSchemaReferenceTest {
         Optional<String> choice = description.startsWith("one of ")
                 ? Optional.of(description.substring("one of ".length()))
                 : Optional.of(description).filter("true or false"::equals).map(text -> "true, false");
-        if (choice.isPresent()) {
+        boolean isList = description.contains("as a list");
+        if (choice.isPresent() && !isList) {
             ArrayNode any = value.putArray("anyOf");
             ArrayNode words = any.addObject().putArray("enum");
             Arrays.stream(choice.get().split(", ", -1)).forEach(words::add);
@@ -115,7 +116,7 @@ class ChartSchemaReferenceTest {
         }
         boolean number = description.startsWith("a number") || description.startsWith("milliseconds");
         ArrayNode types = value.putArray("type").add("string").add(number ? "integer" : "number");
-        if (description.contains("as a list")) {
+        if (isList) {
             types.add("array");
         }
         if (description.contains("a map of ")) {
