@@ -182,8 +182,8 @@ class AdminPortIT {
     }
 
     /**
-     * Checks that all metrics exist, except for events that have not occurred: TLS, rejected connections and rejected
-     * pushes.
+     * Checks that all metrics exist, except for events that need not occur: TLS, rejected connections, and reports that
+     * a member sends while it leaves.
      */
     private void assertAllMetricsExist() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
@@ -195,7 +195,7 @@ class AdminPortIT {
                 .filter(name -> !metrics.contains("\n" + name))
                 .toList();
         assertThat(missing)
-                .containsExactlyInAnyOrder(
+                .isSubsetOf(
                         "topoxy_tls_certificate_expiry_seconds",
                         "topoxy_tls_reload_failures_total",
                         "topoxy_connections_refused_total",
