@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 public final class Digest {
 
     private final MessageDigest sha256;
+    private final ByteBuffer intBytes = ByteBuffer.allocate(Integer.BYTES);
 
     public Digest() {
         try {
@@ -24,7 +25,7 @@ public final class Digest {
     }
 
     public Digest add(int value) {
-        sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(value).flip());
+        sha256.update(intBytes.putInt(0, value).array());
         return this;
     }
 
@@ -40,7 +41,7 @@ public final class Digest {
 
     /** Adds a set of strings, ignoring order and duplicates. */
     public Digest addDistinct(Collection<String> texts) {
-        TreeSet<String> distinct = new TreeSet<>(texts);
+        Collection<String> distinct = texts.size() > 1 ? new TreeSet<>(texts) : texts;
         add(distinct.size());
         distinct.forEach(this::add);
         return this;

@@ -62,7 +62,8 @@ final class PluginService implements TopologyDescriptionService {
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
         return set(context, topology, () -> {
             boolean first = newestIds.of(topology).equals(topology.id());
-            return store(context, topology, first ? topology.id() : derivedId(topology, description), description);
+            Uuid id = first ? topology.id() : DescriptionDigest.deriveId(topology.id(), DescriptionDigest.of(description));
+            return store(context, topology, id, description);
         });
     }
 
@@ -84,19 +85,17 @@ final class PluginService implements TopologyDescriptionService {
         if (reading == null) {
             return null;
         }
-        return reading.thenCompose(stored -> {
-            if (stored != null && DescriptionDigest.of(stored).equals(DescriptionDigest.of(description))) {
+        // Only the digest is kept, so that the stored description is garbage before the new one is written.
+        var storedDigest = reading.thenApply(stored -> Optional.ofNullable(stored).map(DescriptionDigest::of));
+        return storedDigest.thenCompose(stored -> {
+            String digest = DescriptionDigest.of(description);
+            if (stored.equals(Optional.of(digest))) {
                 return CompletableFuture.completedFuture(null);
             }
-            boolean first = stored == null && newest.equals(topology.id());
-            CompletableFuture<Void> storing =
-                    store(context, topology, first ? newest : derivedId(topology, description), description);
-            return Objects.requireNonNull(storing, "the plugin returned null");
+            boolean first = stored.isEmpty() && newest.equals(topology.id());
+            Uuid id = first ? newest : DescriptionDigest.deriveId(topology.id(), digest);
+            return Objects.requireNonNull(store(context, topology, id, description), "the plugin returned null");
         });
-    }
-
-    private static Uuid derivedId(TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return DescriptionDigest.deriveId(topology.id(), DescriptionDigest.of(description));
     }
 
     private @Nullable CompletableFuture<Void> store(
