@@ -34,7 +34,7 @@ final class NormalClients implements AutoCloseable {
 
     private static final int PARTITIONS = 2;
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final Duration LONG_PAUSE = Duration.ofMillis(200);
+    private static final Duration LONG_PAUSE = Duration.ofMillis(500);
     private static final byte AVAILABLE = 3;
     private static final String[] TOPICS =
             IntStream.range(0, 500).mapToObj(i -> "topic-" + i).toArray(String[]::new);
@@ -69,8 +69,8 @@ final class NormalClients implements AutoCloseable {
                         () -> probeProducer
                                 .send(new ProducerRecord<>(probeTopic, new byte[100]))
                                 .get()),
-                Probe.start("consume", PAUSE, awaitIncrease(reader::count)),
-                Probe.start("exactly-once sums", PAUSE, awaitIncrease(this::countSums)),
+                Probe.start("consume", PAUSE, this::awaitSentRecords),
+                Probe.start("exactly-once sums", PAUSE, this::awaitNextSums),
                 Probe.start("start application", LONG_PAUSE, () -> startApplication(name + "-started")),
                 Probe.start("describe topology", LONG_PAUSE, () -> describe(name + "-app")),
                 Probe.start("/livez", LONG_PAUSE, () -> checkLiveness(admin)));
@@ -90,21 +90,19 @@ final class NormalClients implements AutoCloseable {
         return clients;
     }
 
-    private interface Count {
-        long get() throws Exception;
+    /** Waits until the consumer has received everything that the producer has sent until now. */
+    private void awaitSentRecords() throws InterruptedException {
+        long sent = producer.sent();
+        while (reader.count() < sent) {
+            TimeUnit.MILLISECONDS.sleep(1);
+        }
     }
 
-    /** Returns a step that waits until the count has increased. */
-    private static Probe.Step awaitIncrease(Count count) {
-        long[] last = {0};
-        return () -> {
-            long now = count.get();
-            while (now <= last[0]) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
-                now = count.get();
-            }
-            last[0] = now;
-        };
+    private void awaitNextSums() throws Exception {
+        long before = countSums();
+        do {
+            TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+        } while (countSums() == before);
     }
 
     private long countSums() throws Exception {

@@ -117,6 +117,11 @@ final class NumberedProducer implements AutoCloseable {
         return sent;
     }
 
+    /** Returns the number of records sent so far, in all partitions. */
+    long sent() {
+        return (long) rounds * partitions;
+    }
+
     /** Waits until this many additional records are acknowledged. */
     void awaitProgress(int records) {
         int target = acknowledged.get() + records;
