@@ -2,7 +2,9 @@ package dev.topoxy.core.address;
 
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.core.wire.MalformedFrameException;
+import dev.topoxy.core.wire.MessageLayout;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.collection.IntObjectHashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,12 @@ public final class AddressRewriters {
             ApiKeys.FETCH, ApiVersionRange.of(0, 18),
             ApiKeys.SHARE_FETCH, ApiVersionRange.of(1, 2),
             ApiKeys.SHARE_ACKNOWLEDGE, ApiVersionRange.of(1, 2));
+
+    private static final IntObjectHashMap<ApiVersionRange> SUPPORTED_BY_ID = new IntObjectHashMap<>();
+
+    static {
+        SUPPORTED.forEach((api, versions) -> SUPPORTED_BY_ID.put(api.id, versions));
+    }
 
     /** The first version whose responses contain the controllers' listeners. Source: KIP-853. */
     private static final short FIRST_QUORUM_WITH_LISTENERS = 2;
@@ -49,7 +57,7 @@ public final class AddressRewriters {
 
     /** Returns whether responses of an API and version contain no broker addresses, or can be rewritten. */
     public static boolean canRewrite(short apiKey, short version) {
-        ApiVersionRange supported = ApiKeys.hasId(apiKey) ? SUPPORTED.get(ApiKeys.forId(apiKey)) : null;
+        ApiVersionRange supported = SUPPORTED_BY_ID.get(apiKey);
         return supported == null || supported.contains(version);
     }
 
@@ -64,14 +72,11 @@ public final class AddressRewriters {
      */
     public static Optional<FrameRewriter> forResponse(
             short apiKey, short version, AddressMap map, ByteBufAllocator alloc) {
-        if (!ApiKeys.hasId(apiKey)) {
-            return Optional.empty();
-        }
-        ApiKeys api = ApiKeys.forId(apiKey);
-        ApiVersionRange supported = SUPPORTED.get(api);
+        ApiVersionRange supported = SUPPORTED_BY_ID.get(apiKey);
         if (supported == null) {
             return Optional.empty();
         }
+        ApiKeys api = ApiKeys.forId(apiKey);
         if (!supported.contains(version)) {
             throw new MalformedFrameException("a response of " + api + " v" + version
                     + ", whose addresses can be rewritten in versions " + supported + " only");
@@ -91,11 +96,12 @@ public final class AddressRewriters {
                                         new DescribeQuorumResponseData(),
                                         AddressRewriters::removeListeners,
                                         alloc);
-                    default ->
-                        NodeEndpointsLayouts.of(api, version)
-                                .map(layout ->
-                                        new NodeEndpointsRewriter(layout, NodeEndpointsLayouts.place(api), map, alloc))
-                                .orElse(null);
+                    default -> {
+                        MessageLayout layout = NodeEndpointsLayouts.of(api, version).orElse(null);
+                        yield layout == null
+                                ? null
+                                : new NodeEndpointsRewriter(layout, NodeEndpointsLayouts.place(api), map, alloc);
+                    }
                 });
     }
 

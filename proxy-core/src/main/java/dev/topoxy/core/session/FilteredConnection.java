@@ -40,8 +40,11 @@ final class FilteredConnection implements ClientConnection {
     private final SessionSettings settings;
     private final DecodeBudget.Account decodeAccount = DecodeBudget.ofJvm().newAccount();
 
-    /** At most one per API. There are only a few, so a linear search is fastest. */
+    /** At most one per API. */
     private List<Filter<?, ?>> filters = List.of();
+
+    /** The API key of each filter. Asking the filters for every request would cost a sidecar 2 % of its CPU time. */
+    private int[] apiKeys = {};
 
     private @Nullable BrokerApis brokerApis;
     private boolean javaClient;
@@ -67,15 +70,16 @@ final class FilteredConnection implements ClientConnection {
             throw new IllegalArgumentException("more than one filter for the same API: " + filters);
         }
         connection.filters = List.copyOf(filters);
+        connection.apiKeys = filters.stream().mapToInt(filter -> filter.apiKey().id).toArray();
         return connection;
     }
 
     /** Returns the filter for an API, or null if the API's requests are relayed. */
     @Nullable
     Filter<?, ?> filterFor(short apiKey) {
-        for (int i = 0; i < filters.size(); i++) {
-            Filter<?, ?> filter = filters.get(i);
-            if (filter.apiKey().id == apiKey) {
+        for (int i = 0; i < apiKeys.length; i++) {
+            if (apiKeys[i] == apiKey) {
+                Filter<?, ?> filter = filters.get(i);
                 return filter.isHandledByBroker(supportedApis()) ? null : filter;
             }
         }
