@@ -110,7 +110,7 @@ final class Relay {
                 return (rest, last) -> rest.release();
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
-            return filter == null
+            return filter == null || !filter.intercepts(version, frameBytes)
                     ? RelayedRequest.forward(Relay.this, apiKey, version, correlationId, frameBytes)
                     : FilteredRequest.aggregate(Relay.this, connection, filter, version, correlationId, frameBytes);
         }
