@@ -70,8 +70,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 .map(TopologyDescriptionFilters::groups)
                 .orElseGet(() -> new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime));
         fleet = startFleet(groups);
-        FilterFactory first = topologies.<FilterFactory>map(each -> each).orElse(FilterFactory.NONE);
-        filters = telemetry.isPresent() ? first.and(telemetry.get().factory(fleet::mayHaveMember)) : first;
+        filters = combineFilters();
         Optional<TopologyHistory> history = topologies.flatMap(TopologyDescriptionFilters::history);
         GroupCatalog catalog = new GroupCatalog(
                 config.name(),
@@ -130,6 +129,17 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA))
                 .ifPresent(settings -> created.join(config.name(), settings.pluginConfig(), bootstrapServers()));
         return created;
+    }
+
+    private FilterFactory combineFilters() {
+        if (telemetry.isEmpty()) {
+            return topologies.isPresent() ? topologies.get() : FilterFactory.NONE;
+        }
+        TelemetryFilters collecting = telemetry.get();
+        return topologies
+                .map(each -> each.withListener(collecting.heartbeatListener()))
+                .orElseGet(collecting::streamsHeartbeatFactory)
+                .and(collecting.factory(fleet::mayHaveMember));
     }
 
     private String bootstrapServers() {

@@ -9,7 +9,6 @@ import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
-import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.RawReporter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +31,6 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
  */
 final class TelemetryMeasurement implements AutoCloseable {
 
-    private static final String TOPIC = "bench-telemetry";
     private static final int MEMBERS = 1_000;
     private static final int MEMBERS_PER_GROUP = 10;
     private static final int TASKS = 4;
@@ -64,20 +62,17 @@ final class TelemetryMeasurement implements AutoCloseable {
         process = new ProcessStats(proxy.jvm().pid());
     }
 
-    /** Joins the groups without the proxy, so that only metrics are measured. Then warms up the proxy. */
+    /** Joins the groups and warms up the proxy. No heartbeats follow, so that only metrics are measured. */
     void prepare() throws IOException {
         Coordinators.awaitReady(testbed.cluster());
-        testbed.cluster().createTopics(1, TOPIC);
-        try (RawClient broker = RawClient.connect(testbed.direct())) {
-            for (int i = 0; i < MEMBERS; i++) {
-                String group = "reporting-" + i / MEMBERS_PER_GROUP;
-                String id = Uuid.randomUuid().toString();
-                String thread = group + "-" + UUID.randomUUID() + "-StreamThread-1";
-                RawMember.older(broker, group, id).join(TOPIC);
-                RawClient client = RawClient.connect(proxy.bootstrap(), thread + "-consumer");
-                byte[] metrics = encode(group, id, metrics(thread, i % MEMBERS_PER_GROUP * TASKS));
-                members.add(new Member(client, new RawReporter(client), ByteBuffer.wrap(metrics)));
-            }
+        for (int i = 0; i < MEMBERS; i++) {
+            String group = "reporting-" + i / MEMBERS_PER_GROUP;
+            String id = Uuid.randomUuid().toString();
+            String thread = group + "-" + UUID.randomUUID() + "-StreamThread-1";
+            RawClient client = RawClient.connect(proxy.bootstrap(), thread + "-consumer");
+            byte[] metrics = encode(group, id, metrics(thread, i % MEMBERS_PER_GROUP * TASKS));
+            members.add(new Member(client, new RawReporter(client), ByteBuffer.wrap(metrics)));
+            RawReporter.joinConsumerGroup(client, group, id);
         }
         // The first request for metrics loads a library, whose heap must not count.
         long unused = dropped();

@@ -73,13 +73,19 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        topologies.and(telemetry.factory(topologies.groups()::mayHaveMember)),
+                        topologies
+                                .withListener(telemetry.heartbeatListener())
+                                .and(telemetry.factory(topologies.groups()::mayHaveMember)),
                         RelayListener.NONE)),
                 tls);
     }
 
     LiveMetrics metrics() {
         return telemetry.metrics();
+    }
+
+    boolean hasVerifiedClients() {
+        return !telemetry.exchange().clients().fingerprints().isEmpty();
     }
 
     long stored() {

@@ -51,6 +51,7 @@ class HostileMetricsIT {
 
     private static final String RECORDS = "stream.topic.records.consumed.total";
     private static final String TOPIC = "hostile-metrics";
+    private static final String THREAD = "shop-StreamThread-1-consumer";
 
     private static KafkaCluster cluster;
     private static String direct;
@@ -64,46 +65,66 @@ class HostileMetricsIT {
     }
 
     @Test
-    void clients_only_report_for_groups_that_they_may_read() throws Exception {
+    void another_user_with_read_access_cannot_report_for_a_member_or_its_process() throws Exception {
         try (Admin admin = cluster.admin()) {
             admin.createAcls(List.of(new AclBinding(
-                            new ResourcePattern(ResourceType.GROUP, "of-alice", PatternType.LITERAL),
+                            new ResourcePattern(ResourceType.GROUP, "readable", PatternType.LITERAL),
                             new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW))))
                     .all()
                     .get();
         }
-        join("of-alice");
-        join("of-bob");
         try (CollectingProxy proxy = new CollectingProxy(cluster.bootstrap());
-                RawClient client = RawClient.connect(proxy.bootstrap())) {
-            assertThat(client.login("alice", "alice-secret").errorCode()).isZero();
-            await(() -> assertThat(client.describeGroup("of-alice").errorCode())
+                RawClient ofThread = login(proxy, "admin", THREAD);
+                RawClient ofProcess = login(proxy, "admin", "shop-admin");
+                RawClient likeThread = login(proxy, "alice", THREAD);
+                RawClient likeProcess = login(proxy, "alice", "shop-admin")) {
+            await(() -> assertThat(likeThread.describeGroup("readable").errorCode())
                     .isNotEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code()));
-            RawReporter alice = new RawReporter(client);
+            RawReporter thread = new RawReporter(ofThread);
+            join(ofThread, "readable");
+            Metric state = metric("stream.client.state", 6, List.of(attribute("application_id", "readable")));
+            byte[] failed = encode("", "", List.of(state));
 
-            alice.push(report("of-bob", "member"));
-            alice.push(report("of-alice", "member"));
-
+            new RawReporter(likeThread).push(report("readable", "member"));
+            awaitCounts(proxy, 0, 1);
+            thread.push(report("readable", "member"));
             awaitCounts(proxy, 1, 1);
-            assertThat(proxy.metrics().totals("of-bob")).isEmpty();
+
+            new RawReporter(likeProcess).push(failed);
+            awaitCounts(proxy, 1, 2);
+            new RawReporter(ofProcess).push(failed);
+            awaitCounts(proxy, 2, 2);
         }
+    }
+
+    private static RawClient login(CollectingProxy proxy, String user, String clientId) throws IOException {
+        RawClient client = RawClient.connect(proxy.bootstrap(), clientId);
+        assertThat(client.login(user, user + "-secret").errorCode()).isZero();
+        return client;
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void only_members_report_for_a_consumer_group(String protocol) throws Exception {
         String group = "forged-" + protocol;
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", direct, "group.id", group, "group.protocol", protocol),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (CollectingProxy proxy = new CollectingProxy(direct);
+                KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
+                        Map.of(
+                                "bootstrap.servers", proxy.bootstrap(),
+                                "group.id", group,
+                                "group.protocol", protocol,
+                                "client.id", THREAD,
+                                "enable.metrics.push", "false"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
             consumer.subscribe(List.of(TOPIC));
             await(() -> {
                 consumer.poll(Duration.ofMillis(100));
                 assertThat(consumer.assignment()).isNotEmpty();
+                assertThat(proxy.hasVerifiedClients()).isTrue();
             });
 
-            assertOnlyMemberReports(group, consumer.groupMetadata().memberId());
+            assertOnlyMemberReports(proxy, group, consumer.groupMetadata().memberId());
 
             // Fails if the checks have fenced the member.
             consumer.commitSync(Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)));
@@ -111,10 +132,14 @@ class HostileMetricsIT {
     }
 
     @Test
-    void only_members_report_for_a_streams_group_whose_heartbeats_use_another_proxy() throws Exception {
-        join("forged-streams");
+    void only_members_report_for_a_streams_group() throws Exception {
+        try (CollectingProxy proxy = new CollectingProxy(direct);
+                RawClient client = RawClient.connect(proxy.bootstrap(), THREAD)) {
+            RawReporter.identifyAsJava(client);
+            join(client, "forged-streams");
 
-        assertOnlyMemberReports("forged-streams", "member");
+            assertOnlyMemberReports(proxy, "forged-streams", "member");
+        }
     }
 
     @Test
@@ -123,11 +148,13 @@ class HostileMetricsIT {
                 .setGroupId("forged-share")
                 .setMemberId(Uuid.randomUuid().toString())
                 .setSubscribedTopicNames(List.of("missing"));
-        try (RawClient client = RawClient.connect(direct)) {
+        try (CollectingProxy proxy = new CollectingProxy(direct);
+                RawClient client = RawClient.connect(proxy.bootstrap(), THREAD)) {
+            RawReporter.identifyAsJava(client);
             var joined = client.call(heartbeat, 1).as(ShareGroupHeartbeatResponseData.class);
             assertThat(joined.errorCode()).isZero();
 
-            assertOnlyMemberReports(heartbeat.groupId(), heartbeat.memberId());
+            assertOnlyMemberReports(proxy, heartbeat.groupId(), heartbeat.memberId());
 
             heartbeat.setMemberEpoch(joined.memberEpoch());
             var continued = client.call(heartbeat, 1).as(ShareGroupHeartbeatResponseData.class);
@@ -135,22 +162,23 @@ class HostileMetricsIT {
         }
     }
 
-    private static void assertOnlyMemberReports(String group, String memberId) throws Exception {
-        try (CollectingProxy proxy = new CollectingProxy(direct);
-                RawClient ofMember = RawClient.connect(proxy.bootstrap());
-                RawClient ofForger = RawClient.connect(proxy.bootstrap())) {
-            RawReporter member = new RawReporter(ofMember);
-            RawReporter forger = new RawReporter(ofForger);
+    private static void assertOnlyMemberReports(CollectingProxy proxy, String group, String memberId) throws Exception {
+        try (RawClient sameClientId = RawClient.connect(proxy.bootstrap(), THREAD);
+                RawClient otherClientId = RawClient.connect(proxy.bootstrap())) {
+            RawReporter member = new RawReporter(sameClientId);
+            RawReporter forger = new RawReporter(sameClientId);
+            new RawReporter(otherClientId).push(report(group, memberId));
+            awaitCounts(proxy, 0, 1);
             member.push(report(group, memberId));
-            awaitCounts(proxy, 1, 0);
+            awaitCounts(proxy, 1, 1);
 
             forger.push(report(group, "invented"));
             forger.push(report("invented", memberId));
             forger.push(report(group, memberId));
-            awaitCounts(proxy, 1, 3);
+            awaitCounts(proxy, 1, 4);
 
             member.push(report(group, memberId));
-            awaitCounts(proxy, 2, 3);
+            awaitCounts(proxy, 2, 4);
         }
     }
 
@@ -159,7 +187,7 @@ class HostileMetricsIT {
         try (CollectingProxy proxy = new CollectingProxy(direct);
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawReporter victim = new RawReporter(client);
-            RawMember.of(client, "victim", "member").join(TOPIC);
+            join(client, "victim");
             victim.push(report("victim", "member"));
             awaitCounts(proxy, 1, 0);
             List<ApplicationMetrics.Total> totals = proxy.metrics().totals("victim");
@@ -168,7 +196,7 @@ class HostileMetricsIT {
             RawReporter hostile = new RawReporter(client);
             Metric emptyPoints = metric(RECORDS, Collections.nCopies(500_000, NumberDataPoint.getDefaultInstance()));
             Metric attributes = metric(RECORDS, 1, Collections.nCopies(1_000_000, attribute("x", "y")));
-            join("hostile");
+            join(client, "hostile");
             hostile.push(encode("hostile", "member", List.of(emptyPoints)));
             hostile.push(encode("hostile", "member", List.of(attributes)));
             hostile.push(bomb());
@@ -191,12 +219,9 @@ class HostileMetricsIT {
         return bomb.toByteArray();
     }
 
-    /** Adds a member to a streams group, unseen by the proxy. */
-    private static void join(String group) throws IOException {
-        try (RawClient client = RawClient.connect(direct)) {
-            assertThat(RawMember.older(client, group, "member").join(TOPIC).errorCode())
-                    .isZero();
-        }
+    private static void join(RawClient client, String group) throws IOException {
+        assertThat(RawMember.of(client, group, "member").join(TOPIC).errorCode())
+                .isZero();
     }
 
     private static byte[] report(String group, String member) {

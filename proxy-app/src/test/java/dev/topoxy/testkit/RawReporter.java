@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
@@ -33,13 +35,30 @@ public final class RawReporter {
     /** Introduces the connection as that of a Java client, and requests a subscription with a new instance id. */
     public RawReporter(RawClient client) throws IOException {
         this.client = client;
+        identifyAsJava(client);
+        subscription = client.call(new GetTelemetrySubscriptionsRequestData(), 0)
+                .as(GetTelemetrySubscriptionsResponseData.class);
+    }
+
+    /** Introduces the connection as that of a Java client. */
+    public static void identifyAsJava(RawClient client) throws IOException {
         client.call(
                 new ApiVersionsRequestData()
                         .setClientSoftwareName("apache-kafka-java")
                         .setClientSoftwareVersion("1"),
                 4);
-        subscription = client.call(new GetTelemetrySubscriptionsRequestData(), 0)
-                .as(GetTelemetrySubscriptionsResponseData.class);
+    }
+
+    /** Joins a group with the consumer protocol, which entitles the client to report for the member. */
+    public static void joinConsumerGroup(RawClient client, String group, String member) throws IOException {
+        ConsumerGroupHeartbeatRequestData join = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId(member)
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of("missing"))
+                .setTopicPartitions(List.of());
+        var response = client.call(join, 1).as(ConsumerGroupHeartbeatResponseData.class);
+        assertThat(response.errorCode()).isZero();
     }
 
     public GetTelemetrySubscriptionsResponseData subscription() {

@@ -8,11 +8,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawReporter;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.io.IOException;
@@ -225,6 +228,28 @@ class FleetIT {
                     assertThat(details.path("lag").asLong()).isPositive().isEqualTo(lag);
                     assertThat(details.path("members")).hasSize(2);
                 }
+            });
+        }
+    }
+
+    @Test
+    void a_member_may_send_its_heartbeats_to_one_proxy_and_its_metrics_to_another() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_2);
+        Coordinators.awaitReady(cluster);
+        try (ProxyProcess one = proxy(cluster, firstAdmin);
+                ProxyProcess two = proxy(cluster, secondAdmin);
+                RawClient atOne = RawClient.connect(one.bootstrap());
+                RawClient atTwo = RawClient.connect(two.bootstrap())) {
+            RawReporter.identifyAsJava(atOne);
+            RawReporter reporter = new RawReporter(atTwo);
+            var metrics = List.of(RawReporter.metric("stream.thread.thread.state", 4, List.of()));
+
+            await("metrics of the member", () -> {
+                RawReporter.joinConsumerGroup(atOne, "balanced", "member");
+                reporter.push(RawReporter.encode("balanced", "invented", metrics));
+                reporter.push(RawReporter.encode("balanced", "member", metrics));
+                assertThat(new ShownApplication(secondAdmin, "balanced").members())
+                        .containsOnlyKeys("member");
             });
         }
     }

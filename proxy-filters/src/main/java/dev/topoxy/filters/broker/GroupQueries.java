@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -42,6 +44,7 @@ public final class GroupQueries {
     private static final int DESCRIBE_GROUPS_VERSION = 5;
 
     private static final int JOIN_GROUP_VERSION = 9;
+    private static final int HEARTBEAT_VERSION = 4;
 
     /** The consumer default, which brokers have to accept. */
     private static final int SESSION_TIMEOUT_MS = 45_000;
@@ -86,6 +89,16 @@ public final class GroupQueries {
             }
             return CompletableFuture.completedFuture(error);
         });
+    }
+
+    /**
+     * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. All brokers
+     * check READ before they reject a heartbeat without a member id.
+     */
+    public static CompletableFuture<Boolean> hasReadAccess(Call call, String groupId) {
+        HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId);
+        return GroupQueries.<HeartbeatResponseData>send(call, request, HEARTBEAT_VERSION)
+                .thenApply(response -> response.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code());
     }
 
     /** Returns the state of a group that uses the streams protocol or the classic one. */
@@ -266,7 +279,7 @@ public final class GroupQueries {
     }
 
     /** Sends a request in the newest version that the broker supports, up to a limit. */
-    static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
+    private static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
         return call.connection().brokerApis().thenCompose(apis -> {
             short version = BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion);
             return call.sendToBroker(request, version);

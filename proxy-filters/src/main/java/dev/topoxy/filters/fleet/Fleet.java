@@ -13,6 +13,7 @@ import dev.topoxy.filters.member.Membership;
 import dev.topoxy.filters.member.MembershipCodec;
 import dev.topoxy.filters.store.kafka.FleetTopic;
 import dev.topoxy.filters.telemetry.MetricsExchange;
+import dev.topoxy.filters.telemetry.VerifiedClients;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The members of all groups of a cluster, as this proxy and others see them. Proxies with the same {@code kafka} store
  * regularly send each other a summary of each group: its members, tasks and rebalances, and the metrics of its clients.
- * A summary replaces the previous one of the same proxy, and expires if no other follows.
+ * A summary replaces the previous one of the same proxy, and expires if no other follows. The proxies also send each
+ * other their {@link VerifiedClients}.
  *
  * <p>Summaries may contain anything, because others can write to the topic as well. They are ignored if too much of the
  * heap share for metrics would be in use. Thread-safe.
@@ -54,6 +56,14 @@ public final class Fleet implements AutoCloseable {
 
     /** Version of the format of summaries. Proxies ignore summaries of other versions. */
     private static final byte VERSION = 1;
+
+    /** First byte of a message with the fingerprints of verified clients. Such a message belongs to no group. */
+    private static final byte CLIENTS = -1;
+
+    private static final int CLIENTS_PER_MESSAGE = 1_000;
+
+    /** Size of the first byte of a message and the id of its proxy. */
+    private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
 
     private static final int INTERVALS_TO_EXPIRY = 3;
     private static final int BYTES_PER_SUMMARY = 200;
@@ -218,9 +228,14 @@ public final class Fleet implements AutoCloseable {
         return nanoTime.getAsLong() - nanos <= interval.toNanos() * INTERVALS_TO_EXPIRY;
     }
 
-    /** Sends a summary of each group, until one cannot be sent. */
+    /** Sends the verified clients and a summary of each group, until a message cannot be sent. */
     private void send(FleetTopic opened) {
         try {
+            for (byte[] message : clientMessages()) {
+                if (!opened.send("", message)) {
+                    return;
+                }
+            }
             Set<String> ids = idsHere();
             metrics.ifPresent(exchange -> ids.addAll(exchange.groupIds()));
             for (String groupId : ids) {
@@ -233,6 +248,28 @@ public final class Fleet implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             log.warn("send", "Could not summarize the members and metrics of a group. Trying again.", e);
         }
+    }
+
+    /** Returns messages with the clients that this proxy has verified. */
+    private List<byte[]> clientMessages() {
+        List<Long> all = metrics.map(exchange -> exchange.clients().fingerprints()).orElse(List.of());
+        List<byte[]> messages = new ArrayList<>();
+        for (int first = 0; first < all.size(); first += CLIENTS_PER_MESSAGE) {
+            List<Long> part = all.subList(first, Math.min(all.size(), first + CLIENTS_PER_MESSAGE));
+            ByteBuffer message = ByteBuffer.allocate(HEADER_BYTES + part.size() * Long.BYTES);
+            message.put(header(CLIENTS));
+            part.forEach(message::putLong);
+            messages.add(message.array());
+        }
+        return messages;
+    }
+
+    private byte[] header(byte format) {
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .put(format)
+                .putLong(self.getMostSignificantBits())
+                .putLong(self.getLeastSignificantBits())
+                .array();
     }
 
     /** Records the removal of members that have disappeared together with their proxy, such as a sidecar. */
@@ -256,10 +293,7 @@ public final class Fleet implements AutoCloseable {
             return Optional.empty();
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream header = new DataOutputStream(bytes);
-        header.writeByte(VERSION);
-        header.writeLong(self.getMostSignificantBits());
-        header.writeLong(self.getLeastSignificantBits());
+        bytes.writeBytes(header(VERSION));
         try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes))) {
             MembershipCodec.write(membership, clock.instant(), out);
             out.writeBoolean(metrics.isPresent());
@@ -274,25 +308,37 @@ public final class Fleet implements AutoCloseable {
         return metrics.filter(exchange -> exchange.hasReports(groupId)).isPresent();
     }
 
-    /** Handles a summary that another proxy, or anyone else, has written. */
-    void receive(String groupId, byte[] summary) {
+    /** Handles a message that another proxy, or anyone else, has written. */
+    void receive(String groupId, byte[] message) {
         lastReceivedNanos = nanoTime.getAsLong();
         try {
-            ByteBuffer bytes = ByteBuffer.wrap(summary);
-            if (bytes.get() != VERSION) {
+            ByteBuffer bytes = ByteBuffer.wrap(message);
+            byte format = bytes.get();
+            if (format != VERSION && format != CLIENTS) {
                 lastIgnoredNanos = nanoTime.getAsLong();
                 return;
             }
             Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
-            if (!proxy.equals(self) && !proxy.equals(Uuid.ZERO_UUID)) {
+            if (proxy.equals(self) || proxy.equals(Uuid.ZERO_UUID)) {
+                return;
+            }
+            if (format == CLIENTS) {
+                metrics.ifPresent(exchange -> readClients(bytes, exchange.clients()));
+            } else {
                 try (InflaterInputStream inflated = new InflaterInputStream(
-                        new ByteArrayInputStream(summary, bytes.position(), bytes.remaining()))) {
+                        new ByteArrayInputStream(message, bytes.position(), bytes.remaining()))) {
                     read(groupId, proxy, new BoundedInput(inflated, freeBytes(groupId, proxy)));
                 }
             }
         } catch (IOException | RuntimeException e) {
             lastIgnoredNanos = nanoTime.getAsLong();
             log.warn("receive", "Ignored the summary of a group from another proxy: {}", e.toString());
+        }
+    }
+
+    private static void readClients(ByteBuffer fingerprints, VerifiedClients clients) {
+        for (int i = 0; i < CLIENTS_PER_MESSAGE && fingerprints.hasRemaining(); i++) {
+            clients.addFromOtherProxy(fingerprints.getLong());
         }
     }
 

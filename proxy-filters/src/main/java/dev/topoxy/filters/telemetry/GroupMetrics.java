@@ -37,9 +37,6 @@ final class GroupMetrics {
      */
     private static final Duration MAX_SILENCE = Duration.ofMinutes(10);
 
-    private static final String ADMIN_CLIENT = "-admin";
-    private static final String STREAM_THREAD = "-StreamThread-";
-
     /** The reports that one proxy received, by the ids of members and processes. */
     record Reports(Map<String, MemberMetrics> members, Map<String, ProcessMetrics> processes) {
         private boolean isEmpty() {
@@ -166,8 +163,8 @@ final class GroupMetrics {
     }
 
     /**
-     * Replaces the latest report of a process, unless that one is newer. Ignores a process that has never had a member
-     * in this group, because the report of an admin client contains no member id that proves it.
+     * Replaces the latest report of a process, unless that one is newer. Ignores a process until one of its threads
+     * has reported.
      */
     synchronized void reportProcess(String clientId, PushedMetrics report, long now) {
         advance(now);
@@ -185,11 +182,9 @@ final class GroupMetrics {
 
     /** Returns whether the group has a member whose client id begins like that of the admin client. */
     private boolean hasThreadOf(String adminClientId) {
-        if (!adminClientId.endsWith(ADMIN_CLIENT)) {
-            return false;
-        }
-        String thread = adminClientId.substring(0, adminClientId.length() - ADMIN_CLIENT.length()) + STREAM_THREAD;
-        return members.values().stream().anyMatch(member -> member.clientId().startsWith(thread));
+        return members.values().stream()
+                .flatMap(member -> ProcessMetrics.adminClientId(member.clientId()).stream())
+                .anyMatch(adminClientId::equals);
     }
 
     /** Adds the samples that are due to the history, and removes what has expired. */

@@ -17,11 +17,18 @@ public final class MetricsExchange {
     private static final int BYTES_PER_ENTRY = 64;
 
     private final MetricsCollector collector;
+    private final VerifiedClients clients;
     private final LongSupplier nanoTime;
 
-    MetricsExchange(MetricsCollector collector, LongSupplier nanoTime) {
+    MetricsExchange(MetricsCollector collector, VerifiedClients clients, LongSupplier nanoTime) {
         this.collector = collector;
+        this.clients = clients;
         this.nanoTime = nanoTime;
+    }
+
+    /** Returns the clients that may report. They can send their heartbeats and metrics through different proxies. */
+    public VerifiedClients clients() {
+        return clients;
     }
 
     /**

@@ -45,6 +45,12 @@ record ProcessMetrics(
                 failedBefore));
     }
 
+    /** Returns the id of the admin client in the process of a stream thread, or empty for other consumers. */
+    static Optional<String> adminClientId(String consumerClientId) {
+        int thread = consumerClientId.lastIndexOf("-StreamThread-");
+        return thread < 0 ? Optional.empty() : Optional.of(consumerClientId.substring(0, thread) + "-admin");
+    }
+
     /** Converts the ordinal of {@code KafkaStreams.State}. */
     private static State state(int ordinal) {
         return switch (ordinal) {

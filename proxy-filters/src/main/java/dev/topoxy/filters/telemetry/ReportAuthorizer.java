@@ -4,7 +4,7 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.broker.MemberProbes;
+import dev.topoxy.filters.broker.GroupQueries;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides whether a client may report metrics for a group. The client must have READ on the group, and neither the
- * heartbeats of the group nor the broker may contradict its member id. Proof of membership is not always available,
- * because clients push to any broker and only the coordinator knows the members.
+ * Decides whether a client may report metrics for a group. The client must have READ on the group, and be one of the
+ * {@link VerifiedClients} when it first reports.
  *
- * <p>Member ids are not secret, so a member is bound to the first client that reports for it. That client is recognized
- * by its instance id, which is random and which Kafka does not reveal to other clients. Used on event loops.
+ * <p>From then on, it is recognized by its instance id, which is random and which Kafka does not reveal to other
+ * clients. So a thread that is blocked and a process whose threads have died can continue to report without heartbeats,
+ * and no other client can report for the same member. Used on event loops.
  */
 final class ReportAuthorizer {
 
@@ -29,16 +29,24 @@ final class ReportAuthorizer {
 
     private record Access(String user, String groupId) {}
 
+    /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
+    private record ProcessKey(String groupId, Uuid instanceId) {}
+
+    private final VerifiedClients clients;
     private final KnownMembers members;
     private final EvictingMap<Access, Boolean> permissions;
     private final EvictingMap<Sender, Uuid> instanceIds;
+    private final EvictingMap<ProcessKey, Boolean> processes;
 
-    ReportAuthorizer(KnownMembers members, HeapShare share, LongSupplier nanoTime) {
+    ReportAuthorizer(VerifiedClients clients, KnownMembers members, HeapShare share, LongSupplier nanoTime) {
+        this.clients = clients;
         this.members = members;
         this.permissions =
                 new EvictingMap<>(share, (access, allowed) -> bytes(access.user(), access.groupId()), EXPIRY, nanoTime);
         this.instanceIds =
                 new EvictingMap<>(share, (sender, id) -> bytes(sender.memberId(), sender.groupId()), EXPIRY, nanoTime);
+        this.processes = new EvictingMap<>(
+                share, (process, value) -> BYTES_PER_ENTRY + HeapSize.of(process.groupId()), EXPIRY, nanoTime);
     }
 
     private static long bytes(String name, String groupId) {
@@ -47,10 +55,9 @@ final class ReportAuthorizer {
 
     /** Returns whether the client may report. Fails if the broker cannot be asked. */
     CompletableFuture<Boolean> mayReport(Sender sender, Uuid instanceId, Call call) {
-        return mayRead(sender.groupId(), call)
-                .thenCompose(allowed -> allowed && sender.isMember()
-                        ? tryBind(sender, instanceId, call)
-                        : CompletableFuture.completedFuture(allowed));
+        boolean isVerified =
+                sender.isMember() ? tryBindMember(sender, instanceId, call) : tryAddProcess(sender, instanceId, call);
+        return isVerified ? mayRead(sender.groupId(), call) : CompletableFuture.completedFuture(false);
     }
 
     private CompletableFuture<Boolean> mayRead(String groupId, Call call) {
@@ -59,27 +66,31 @@ final class ReportAuthorizer {
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        return MemberProbes.mayRead(call, groupId).thenApply(allowed -> {
+        return GroupQueries.hasReadAccess(call, groupId).thenApply(allowed -> {
             Boolean unused = permissions.compute(access, old -> allowed);
             return allowed;
         });
     }
 
-    /**
-     * Binds a member to a client, unless it does not exist or belongs to another client. The broker is asked only for
-     * the first report, because a thread that is blocked for long leaves its group and must still be shown.
-     */
-    private CompletableFuture<Boolean> tryBind(Sender sender, Uuid instanceId, Call call) {
+    private boolean tryBindMember(Sender sender, Uuid instanceId, Call call) {
         if (!members.mayHaveMember(sender.groupId(), sender.memberId())) {
-            return CompletableFuture.completedFuture(false);
+            return false;
         }
         Uuid bound = instanceIds.get(sender);
         if (bound != null) {
             // Only reports of the bound client extend the binding.
-            return CompletableFuture.completedFuture(bound.equals(instanceId) && instanceIds.use(sender) != null);
+            return bound.equals(instanceId) && instanceIds.use(sender) != null;
         }
-        return MemberProbes.mayBeMember(call, sender.groupId(), sender.memberId())
-                .thenApply(mayExist -> mayExist
-                        && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first)));
+        return clients.contains(sender, call.context())
+                && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first));
+    }
+
+    private boolean tryAddProcess(Sender sender, Uuid instanceId, Call call) {
+        ProcessKey process = new ProcessKey(sender.groupId(), instanceId);
+        if (processes.get(process) == null && !clients.contains(sender, call.context())) {
+            return false;
+        }
+        Boolean unused = processes.compute(process, known -> true);
+        return true;
     }
 }

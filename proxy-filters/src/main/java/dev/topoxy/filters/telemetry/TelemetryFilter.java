@@ -24,9 +24,19 @@ abstract class TelemetryFilter<Q extends ApiMessage, R extends ApiMessage> imple
         this.connection = connection;
     }
 
+    /** Returns whether the proxy collects the metrics of this connection's client. */
+    static boolean reportsToProxy(ClientConnection connection) {
+        return connection.isJavaClient()
+                && connection.knownBrokerApis().filter(TelemetryFilter::hasReceiver).isEmpty();
+    }
+
+    private static boolean hasReceiver(BrokerApis broker) {
+        return broker.range(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS).isPresent();
+    }
+
     @Override
     public final boolean isHandledByBroker(BrokerApis broker) {
-        return broker.range(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS).isPresent();
+        return hasReceiver(broker);
     }
 
     @Override

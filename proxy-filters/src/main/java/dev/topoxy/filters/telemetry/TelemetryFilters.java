@@ -1,11 +1,14 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.http.HttpSender;
+import dev.topoxy.filters.member.HeartbeatListener;
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
 public final class TelemetryFilters implements AutoCloseable {
@@ -14,8 +17,12 @@ public final class TelemetryFilters implements AutoCloseable {
     private static final Duration LINGER = Duration.ofMillis(500);
 
     private final Telemetry telemetry;
+    private final Duration interval;
+    private final VerifiedClients clients;
 
     public TelemetryFilters(String clusterName, TelemetrySettings settings, TelemetryListener listener) {
+        this.interval = settings.interval();
+        this.clients = new VerifiedClients(interval, HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
         this.telemetry = new Telemetry(
                 new Subscription(settings),
                 new MetricsCollector(
@@ -37,13 +44,37 @@ public final class TelemetryFilters implements AutoCloseable {
                 System::nanoTime);
     }
 
-    /** Returns the factory for the filters of all connections. They ignore metrics of members that do not exist. */
+    /**
+     * Returns the factory for the filters of all connections. Members of streams groups can only report if either
+     * {@link #heartbeatListener} or {@link #streamsHeartbeatFactory} is used as well.
+     */
     public FilterFactory factory(KnownMembers members) {
         ReportAuthorizer authorizer =
-                new ReportAuthorizer(members, HeapShare.of(HeapOwner.GROUPS), telemetry.nanoTime());
+                new ReportAuthorizer(clients, members, HeapShare.of(HeapOwner.GROUPS), telemetry.nanoTime());
         return connection -> List.of(
                 new SubscriptionFilter(connection, telemetry.subscription()),
-                new PushTelemetryFilter(connection, telemetry, authorizer));
+                new PushTelemetryFilter(connection, telemetry, authorizer),
+                sampler(ApiKeys.HEARTBEAT, connection),
+                sampler(ApiKeys.CONSUMER_GROUP_HEARTBEAT, connection),
+                sampler(ApiKeys.SHARE_GROUP_HEARTBEAT, connection));
+    }
+
+    /** Returns the listener for heartbeats that another filter handles. */
+    public HeartbeatListener heartbeatListener() {
+        return (request, response, call) -> {
+            if (TelemetryFilter.reportsToProxy(call.connection())) {
+                boolean unused = clients.tryVerify(request, response, call.context());
+            }
+        };
+    }
+
+    /** Returns the factory for a filter that reads the heartbeats of streams groups, if no other one handles them. */
+    public FilterFactory streamsHeartbeatFactory() {
+        return connection -> List.of(sampler(ApiKeys.STREAMS_GROUP_HEARTBEAT, connection));
+    }
+
+    private HeartbeatSampler sampler(ApiKeys api, ClientConnection connection) {
+        return new HeartbeatSampler(api, connection, clients, interval, telemetry.nanoTime());
     }
 
     /** Returns the metrics that the clients have reported. */
@@ -53,7 +84,7 @@ public final class TelemetryFilters implements AutoCloseable {
 
     /** Returns the object that exchanges metrics with other proxies. */
     public MetricsExchange exchange() {
-        return new MetricsExchange(telemetry.collector(), telemetry.nanoTime());
+        return new MetricsExchange(telemetry.collector(), clients, telemetry.nanoTime());
     }
 
     /** Stops decoding and forwarding metrics. */

@@ -9,6 +9,7 @@ import dev.topoxy.filters.broker.BrokerVersions;
 import dev.topoxy.filters.deploy.ChangedTopologyHandler;
 import dev.topoxy.filters.deploy.ChangedTopologyHandler.Exchange;
 import dev.topoxy.filters.group.AcceptedMembers;
+import dev.topoxy.filters.member.HeartbeatListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,13 +41,16 @@ final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, 
     private final ChangedTopologyHandler changes;
     private final RestartDetector restarts;
     private final PushDecision decision;
+    private final HeartbeatListener listener;
 
     HeartbeatFilter(
             TopologyDescriptionFilters cluster,
             NativeSupport broker,
             AcceptedMembers members,
-            ChangedTopologyHandler changes) {
+            ChangedTopologyHandler changes,
+            HeartbeatListener listener) {
         this.cluster = cluster;
+        this.listener = listener;
         this.changes = changes;
         this.restarts = new RestartDetector(cluster, broker);
         this.decision = new PushDecision(cluster, broker, members, restarts);
@@ -123,12 +127,15 @@ final class HeartbeatFilter implements Filter<StreamsGroupHeartbeatRequestData, 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> forward(
             StreamsGroupHeartbeatRequestData request, Call call, BrokerApis apis) {
         short version = BrokerVersions.newest(apis, apiKey(), call.version());
-        if (version == call.version()) {
-            return call.sendToBroker(request, version);
+        boolean isConverted = version != call.version();
+        if (isConverted) {
+            toOlder(request);
         }
-        toOlder(request);
         return call.<StreamsGroupHeartbeatResponseData>sendToBroker(request, version)
-                .thenApply(HeartbeatFilter::toNewer);
+                .thenApply(response -> {
+                    listener.heartbeatCompleted(request, response, call);
+                    return isConverted ? toNewer(response) : response;
+                });
     }
 
     /** Removes the fields that a client sends because v1 was advertised, and that brokers with only v0 reject. */

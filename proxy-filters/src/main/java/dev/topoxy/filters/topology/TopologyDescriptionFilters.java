@@ -14,6 +14,7 @@ import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.lineage.LineageService;
 import dev.topoxy.filters.lineage.OpenLineageSettings;
+import dev.topoxy.filters.member.HeartbeatListener;
 import dev.topoxy.filters.plugin.DeletedGroupsService;
 import dev.topoxy.filters.plugin.PluginListener;
 import dev.topoxy.filters.plugin.PluginLoadException;
@@ -125,11 +126,20 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
     /** Returns the filters for one connection. They share what they learn about the connection and its broker. */
     @Override
     public List<Filter<?, ?>> create(ClientConnection connection) {
+        return filters(connection, HeartbeatListener.NONE);
+    }
+
+    /** Returns a factory for the same filters, which also pass the heartbeats of streams groups to a listener. */
+    public FilterFactory withListener(HeartbeatListener heartbeats) {
+        return connection -> filters(connection, heartbeats);
+    }
+
+    private List<Filter<?, ?>> filters(ClientConnection connection, HeartbeatListener heartbeats) {
         NativeSupport broker = new NativeSupport(settings.nativeMode(), nanoTime);
         AcceptedMembers members = groups.newConnection();
         DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, broker, members, changes);
         return List.of(
-                new HeartbeatFilter(this, broker, members, changes),
+                new HeartbeatFilter(this, broker, members, changes, heartbeats),
                 updates,
                 new DescribeFilter(this, broker, updates),
                 new DeleteGroupsFilter(this));

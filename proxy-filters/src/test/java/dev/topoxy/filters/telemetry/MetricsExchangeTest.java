@@ -29,7 +29,8 @@ class MetricsExchangeTest {
         private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
         private final MetricsCollector collector =
                 new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, this, now::get);
-        private final MetricsExchange exchange = new MetricsExchange(collector, now::get);
+        private final MetricsExchange exchange =
+                new MetricsExchange(collector, new VerifiedClients(Duration.ofSeconds(10), share, now::get), now::get);
         private final Semaphore stored = new Semaphore(0);
 
         @Override

@@ -2,6 +2,7 @@ package dev.topoxy.filters.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.support.ScriptedConnection;
@@ -13,14 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +32,9 @@ import org.junit.jupiter.api.Test;
 class PushTelemetryFilterTest {
 
     private static final String STORED = "STORED";
+    private static final String REJECTED = DropReason.NOT_A_MEMBER.name();
+    private static final String THREAD = "shop-1-StreamThread-1-consumer";
+    private static final Duration INTERVAL = TelemetrySettings.DEFAULT_INTERVAL;
 
     private final LinkedBlockingQueue<String> results = new LinkedBlockingQueue<>();
     private final TelemetryListener listener = new TelemetryListener() {
@@ -51,19 +58,23 @@ class PushTelemetryFilterTest {
             share,
             listener,
             System::nanoTime);
+    private final AtomicLong now = new AtomicLong();
+    private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);
     private final ReportAuthorizer authorizer =
-            new ReportAuthorizer((group, member) -> !group.equals("without-member"), share, System::nanoTime);
+            new ReportAuthorizer(clients, (group, member) -> !group.equals("without-member"), share, now::get);
     private final StubBroker broker = StubBroker.kafka43();
     private final ScriptedConnection connection = new ScriptedConnection(
             broker,
             client -> List.of(
+                    new HeartbeatSampler(ApiKeys.HEARTBEAT, client, clients, INTERVAL, now::get),
                     new SubscriptionFilter(client, telemetry.subscription()),
                     new PushTelemetryFilter(client, telemetry, authorizer)));
 
     @BeforeEach
-    void allowAllGroups() {
+    void join() {
         broker.supports(ApiKeys.HEARTBEAT, 0, 4);
-        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.NOT_COORDINATOR));
+        connection.clientId(THREAD);
+        heartbeat("shop", Errors.NONE);
     }
 
     @AfterEach
@@ -97,7 +108,52 @@ class PushTelemetryFilterTest {
     }
 
     @Test
-    void metrics_are_ignored_if_heartbeats_show_that_their_member_does_not_exist() {
+    void a_member_may_only_report_after_the_coordinator_has_accepted_its_heartbeat() throws InterruptedException {
+        assertThat(report(THREAD, ofMember("audit"))).isEqualTo(REJECTED);
+        heartbeat("audit", Errors.UNKNOWN_MEMBER_ID);
+        heartbeat("audit", Errors.NOT_COORDINATOR);
+        assertThat(report(THREAD, ofMember("audit"))).isEqualTo(REJECTED);
+
+        heartbeat("audit", Errors.REBALANCE_IN_PROGRESS);
+        assertThat(report(THREAD, ofMember("audit"))).isEqualTo(STORED);
+    }
+
+    @Test
+    void only_the_admin_client_of_a_member_reports_the_state_of_a_process() throws InterruptedException {
+        assertThat(report("shop-2-admin", ofProcess("shop"))).isEqualTo(REJECTED);
+        assertThat(report("shop-1-admin", ofProcess("audit"))).isEqualTo(REJECTED);
+        assertThat(report("shop-1-admin", ofProcess("shop"))).isEqualTo(STORED);
+    }
+
+    @Test
+    void without_heartbeats_only_clients_that_already_report_may_continue() throws InterruptedException {
+        heartbeat("audit", Errors.NONE);
+        PushTelemetryRequestData blockedThread = ofMember("shop");
+        PushTelemetryRequestData failedProcess = ofProcess("shop");
+        for (int i = 0; i < 5; i++) {
+            assertThat(report(THREAD, blockedThread)).isEqualTo(STORED);
+            assertThat(report("shop-1-admin", failedProcess)).isEqualTo(STORED);
+            now.addAndGet(Duration.ofMinutes(6).toNanos());
+        }
+
+        assertThat(report(THREAD, ofMember("audit"))).isEqualTo(REJECTED);
+        assertThat(report("shop-1-admin", ofProcess("shop"))).isEqualTo(REJECTED);
+    }
+
+    @Test
+    void only_one_small_heartbeat_of_a_known_version_is_decoded_per_interval() {
+        Filter<?, ?> sampler = connection.filter(ApiKeys.HEARTBEAT);
+        assertThat(sampler.intercepts((short) 4, 100)).isFalse();
+
+        now.addAndGet(INTERVAL.toNanos());
+        assertThat(sampler.intercepts((short) 4, 100)).isTrue();
+        assertThat(sampler.intercepts((short) 4, 100_000)).isFalse();
+        assertThat(sampler.intercepts((short) 99, 100)).isFalse();
+    }
+
+    @Test
+    void metrics_are_ignored_if_heartbeats_show_that_their_member_has_left() {
+        heartbeat("without-member", Errors.NONE);
         assertThat(push("without-member", telemetry.subscription().id())).isEqualTo(Errors.NONE);
 
         assertThat(results).containsExactly(DropReason.NOT_A_MEMBER.name());
@@ -152,12 +208,38 @@ class PushTelemetryFilterTest {
                 .join();
     }
 
+    /** Sends a heartbeat to the coordinator. Later requests go to another broker. */
+    private void heartbeat(String groupId, Errors result) {
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(result));
+        HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId).setMemberId("member");
+        assertThat(connection.<HeartbeatResponseData>send(request, 4)).isCompletedWithValue(error(result));
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.NOT_COORDINATOR));
+    }
+
+    private static PushTelemetryRequestData ofMember(String groupId) {
+        return ofNewClient(Otlp.ofMember(groupId, "member")
+                .sum("stream.topic.records.consumed.total", 1, Map.of("topic", "orders")));
+    }
+
+    private static PushTelemetryRequestData ofProcess(String groupId) {
+        return ofNewClient(
+                Otlp.ofAdmin().gauge("stream.client.state", 6, Map.of("process_id", "p", "application_id", groupId)));
+    }
+
+    private static PushTelemetryRequestData ofNewClient(Otlp metrics) {
+        return new PushTelemetryRequestData()
+                .setClientInstanceId(Uuid.randomUuid())
+                .setMetrics(ByteBuffer.wrap(metrics.bytes()));
+    }
+
+    private @Nullable String report(String clientId, PushTelemetryRequestData request) throws InterruptedException {
+        connection.clientId(clientId);
+        send(request);
+        return results.poll(30, TimeUnit.SECONDS);
+    }
+
     private Errors push(String groupId, int subscriptionId) {
-        byte[] metrics = Otlp.ofMember(groupId, "member")
-                .sum("stream.topic.records.consumed.total", 1, Map.of("topic", "orders"))
-                .bytes();
-        return send(
-                new PushTelemetryRequestData().setSubscriptionId(subscriptionId).setMetrics(ByteBuffer.wrap(metrics)));
+        return send(ofMember(groupId).setClientInstanceId(Uuid.ONE_UUID).setSubscriptionId(subscriptionId));
     }
 
     private Errors send(PushTelemetryRequestData request) {
