@@ -86,7 +86,7 @@ final class OtlpForwarder implements AutoCloseable {
     /**
      * Queues the metrics of one push. Does not block.
      *
-     * @param attributes attributes to add, which identify the client
+     * @param attributes attributes that identify the client, see {@link ResourceAttributes}
      */
     void submit(Payload payload, Map<String, String> attributes) {
         if (enqueue(new Waiting(payload, attributes))) {

@@ -116,6 +116,8 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
         }
         Map<String, String> attributes = Map.of(
                 "service.name", sender.groupId().isEmpty() ? clientId(call) : sender.groupId(),
+                "group_id", sender.groupId(),
+                "group_member_id", sender.memberId(),
                 "service.instance.id", instanceId.toString(),
                 "messaging.client.id", clientId(call),
                 "kafka.cluster.name", call.connection().clusterName());

@@ -128,6 +128,24 @@ class OtlpForwarderTest {
     }
 
     @Test
+    void a_client_cannot_choose_the_attributes_that_identify_it() {
+        forwarder.submit(metrics(1).payload(), Map.of("group_id", "verified", "group_member_id", ""));
+
+        await().until(() -> outcomes.forwarded.get() == 1);
+        assertThat(received.get(0).getResource().getAttributesList())
+                .extracting(attribute -> attribute.getKey() + "=" + attribute.getValue().getStringValue())
+                .containsExactly("client_rack=", "group_id=verified");
+    }
+
+    @Test
+    void a_client_cannot_add_attributes_with_a_second_resource() {
+        forwarder.submit(new Payload(new byte[] {0x0a, 4, 0x0a, 0, 0x0a, 0}, false), ATTRIBUTES);
+
+        await().until(() -> outcomes.failed.get() == 1);
+        assertThat(requests).hasValue(0);
+    }
+
+    @Test
     void metrics_are_sent_again_after_errors_that_allow_it() {
         statuses.addAll(List.of(503, 429, 502));
         forwarder.submit(metrics(1).payload(), ATTRIBUTES);
