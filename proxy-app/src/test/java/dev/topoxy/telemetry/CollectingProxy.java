@@ -61,7 +61,8 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 Optional.empty(),
                 PluginListener.NONE,
                 TopologyListener.NONE);
-        telemetry = new TelemetryFilters("main", new TelemetrySettings(INTERVAL, List.of(), Optional.empty()), this);
+        telemetry =
+                new TelemetryFilters("main", new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()), this);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
                 List.of(new ClusterSettings(

@@ -75,6 +75,7 @@ public final class Admin implements AutoCloseable {
                 (request, arguments) -> AdminResponse.uncached(200, Metrics.CONTENT_TYPE, metrics.scrape()))));
         routes.addAll(GroupApi.all(catalogs, drawings));
         routes.addAll(ApplicationApi.routes(applications));
+        routes.add(ApplicationApi.metricsRoute(clusters, applications));
         routes.addAll(LogApi.routes());
         routes.addAll(PageFiles.routes(this::prepareDrawings));
         server.serve(routes);

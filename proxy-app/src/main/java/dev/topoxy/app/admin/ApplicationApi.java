@@ -5,8 +5,10 @@ import dev.topoxy.app.application.Applications;
 import dev.topoxy.app.application.Applications.Entry;
 import dev.topoxy.app.application.Applications.Status;
 import dev.topoxy.app.application.PrometheusExport;
+import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.app.metrics.Metrics;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
@@ -40,11 +42,6 @@ final class ApplicationApi {
         ApplicationApi api = new ApplicationApi(clusters);
         return List.of(
                 Route.get(
-                        METRICS,
-                        AccessControl.Access.DATA,
-                        (request, arguments) ->
-                                AdminResponse.ok(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(clusters, out))),
-                Route.get(
                         APPLICATIONS,
                         AccessControl.Access.DATA,
                         (request, arguments) -> AdminResponse.json(list(request, api.cluster(arguments.get(0))))),
@@ -61,6 +58,22 @@ final class ApplicationApi {
                         GroupApi.CLUSTER + "/events",
                         AccessControl.Access.DATA,
                         (request, arguments) -> event(request, api.cluster(arguments.get(0)))));
+    }
+
+    /** Returns the route for the Prometheus metrics of the clusters that export them. */
+    static Route metricsRoute(List<ClusterConfig> configs, List<Applications> clusters) {
+        List<String> enabled = configs.stream()
+                .filter(config -> config.telemetry().filter(TelemetrySettings::prometheus).isPresent())
+                .map(ClusterConfig::name)
+                .toList();
+        List<Applications> exported = clusters.stream()
+                .filter(cluster -> enabled.contains(cluster.groups().cluster()))
+                .toList();
+        return Route.get(
+                METRICS,
+                AccessControl.Access.DATA,
+                (request, arguments) ->
+                        AdminResponse.ok(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(exported, out)));
     }
 
     private Applications cluster(String name) {

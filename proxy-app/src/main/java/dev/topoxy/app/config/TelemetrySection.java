@@ -28,6 +28,11 @@ final class TelemetrySection {
             "none",
             "Additional metrics that clients send, as prefixes of their names such as "
                     + "`org.apache.kafka.consumer.coordinator.`. `*` requests all metrics.");
+    private static final ConfigKey<Boolean> PROMETHEUS = ConfigKey.of(
+            "prometheus",
+            Types.BOOLEAN,
+            "true",
+            "Whether `/metrics/applications` exports the live metrics of this cluster.");
 
     private static final ConfigKey<URI> OTLP_URL = ConfigKey.required(
             "url",
@@ -54,7 +59,7 @@ final class TelemetrySection {
     static final Section SECTION = new Section(
             "clusters[].telemetry",
             "Live metrics of applications. See [Live metrics](telemetry.md).",
-            List.of(ENABLED, INTERVAL, METRICS),
+            List.of(ENABLED, INTERVAL, METRICS, PROMETHEUS),
             List.of(OTLP));
 
     private TelemetrySection() {}
@@ -64,6 +69,7 @@ final class TelemetrySection {
         TelemetrySettings settings = new TelemetrySettings(
                 telemetry.getOrDefault(INTERVAL),
                 telemetry.get(METRICS).orElse(List.of()),
+                telemetry.getOrDefault(PROMETHEUS),
                 telemetry.optionalSection(OTLP).flatMap(TelemetrySection::otlp));
         return telemetry.getOrDefault(ENABLED) ? Optional.of(settings) : Optional.empty();
     }

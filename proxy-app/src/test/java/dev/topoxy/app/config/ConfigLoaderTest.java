@@ -111,6 +111,7 @@ class ConfigLoaderTest {
                     telemetry:
                       interval.ms: 5000
                       metrics: [org.apache.kafka.consumer., org.apache.kafka.producer.]
+                      prometheus: false
                       otlp:
                         url: http://collector:4318/v1/metrics
                         token: t0ken
@@ -173,6 +174,7 @@ class ConfigLoaderTest {
                                 Optional.of(new TelemetrySettings(
                                         Duration.ofMillis(5000),
                                         List.of("org.apache.kafka.consumer.", "org.apache.kafka.producer."),
+                                        false,
                                         Optional.of(new OtlpSettings(
                                                 URI.create("http://collector:4318/v1/metrics"),
                                                 Optional.of("t0ken"),

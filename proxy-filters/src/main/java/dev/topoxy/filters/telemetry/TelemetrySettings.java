@@ -9,9 +9,11 @@ import java.util.Optional;
  *
  * @param interval time between two reports of a client
  * @param metrics prefixes of the names of additional metrics to request; {@code *} requests all
+ * @param prometheus whether the admin server exports the metrics in the Prometheus format
  * @param otlp collector that all metrics are forwarded to, if any
  */
-public record TelemetrySettings(Duration interval, List<String> metrics, Optional<OtlpSettings> otlp) {
+public record TelemetrySettings(
+        Duration interval, List<String> metrics, boolean prometheus, Optional<OtlpSettings> otlp) {
 
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
 
@@ -20,7 +22,7 @@ public record TelemetrySettings(Duration interval, List<String> metrics, Optiona
 
     /** The default settings. */
     public static final TelemetrySettings DEFAULT =
-            new TelemetrySettings(DEFAULT_INTERVAL, List.of(), Optional.empty());
+            new TelemetrySettings(DEFAULT_INTERVAL, List.of(), true, Optional.empty());
 
     public TelemetrySettings {
         metrics = List.copyOf(metrics);
