@@ -82,11 +82,12 @@ class LiveMetricsIT {
                         new StringSerializer())) {
             await(() -> total("live.flows", Direction.CONSUMED, orders).isPresent());
             app.produce(1_234);
-            await(() -> total("live.flows", Direction.CONSUMED, orders).equals(Optional.of(1_234L)));
+            await(() -> ownTotal(app, "records-consumed-total", orders) == 1_234);
+            awaitNextMeasurement("live.flows", () -> {});
+            assertThat(total("live.flows", Direction.CONSUMED, orders)).contains(1_234L);
             await(() -> total("live.flows", Direction.PRODUCED, setup.topics().totals())
                     .equals(Optional.of((long) ownTotal(
                             app, "records-produced-total", setup.topics().totals()))));
-            assertThat(ownTotal(app, "records-consumed-total", orders)).isEqualTo(1_234);
 
             ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
             try {
@@ -155,12 +156,7 @@ class LiveMetricsIT {
             consumer.pause(List.of(partition));
             consumer.commitSync();
 
-            await(() -> {
-                assertThat(consumer.poll(Duration.ofMillis(100))).isEmpty();
-                return proxy.metrics().current("live-lag").stream()
-                        .flatMap(metrics -> metrics.lags().stream())
-                        .anyMatch(lag -> lag.topic().equals("live.lag") && lag.records() == 990);
-            });
+            ApplicationMetrics metrics = awaitNextMeasurement("live-lag", () -> consumer.poll(Duration.ofMillis(100)));
 
             long end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                     .partitionResult(partition)
@@ -172,6 +168,10 @@ class LiveMetricsIT {
                             .get(partition))
                     .offset();
             assertThat(end - committed).isEqualTo(990);
+            assertThat(metrics.lags()).singleElement().satisfies(lag -> {
+                assertThat(lag.topic()).isEqualTo("live.lag");
+                assertThat(lag.records()).isEqualTo(990);
+            });
         }
         await(() -> proxy.metrics().current("live-lag").isEmpty());
     }
@@ -194,14 +194,12 @@ class LiveMetricsIT {
         try {
             assertThat(paused.started.await(AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            awaitAsserted(() -> {
-                assertThat(restoreRemaining("live.restore"))
-                        .isEqualTo(ownRestoreRemaining(app))
-                        .isBetween(800L, 1_000L);
-            });
+            assertThat(restoreRemaining(awaitNextMeasurement("live.restore", () -> {})))
+                    .isEqualTo(ownRestoreRemaining(app))
+                    .isBetween(800L, 1_000L);
             paused.resumed.countDown();
             app.awaitRunning();
-            await(() -> restoreRemaining("live.restore") == 0);
+            await(() -> restoreRemaining(proxy.metrics().current("live.restore").orElseThrow()) == 0);
         } finally {
             paused.resumed.countDown();
             app.close();
@@ -230,9 +228,8 @@ class LiveMetricsIT {
         public void onRestoreEnd(TopicPartition partition, String store, long restored) {}
     }
 
-    private static long restoreRemaining(String group) {
-        return proxy.metrics().current(group).stream()
-                .flatMap(metrics -> metrics.tasks().stream())
+    private static long restoreRemaining(ApplicationMetrics metrics) {
+        return metrics.tasks().stream()
                 .mapToLong(task -> task.restoreRemaining().orElse(0))
                 .sum();
     }
@@ -352,6 +349,29 @@ class LiveMetricsIT {
                         && topic.equals(entry.getKey().tags().get("topic")))
                 .mapToDouble(entry -> (double) entry.getValue().metricValue())
                 .sum();
+    }
+
+    /**
+     * Returns the metrics after the group's only member has measured them again, which it does once per interval.
+     * Counts reports instead of seconds. The first one is skipped, because it may already be on its way.
+     */
+    private static ApplicationMetrics awaitNextMeasurement(String group, Runnable whileWaiting) {
+        awaitReport(group, whileWaiting);
+        return awaitReport(group, whileWaiting);
+    }
+
+    private static ApplicationMetrics awaitReport(String group, Runnable whileWaiting) {
+        Instant start = Instant.now();
+        Callable<Optional<ApplicationMetrics>> newReport = () -> {
+            whileWaiting.run();
+            Instant beforeQuery = Instant.now();
+            Optional<ApplicationMetrics> current = proxy.metrics().current(group);
+            // The time of a report is converted from another clock, so it can be late by the duration of the query.
+            Instant limit = start.plus(Duration.between(beforeQuery, Instant.now()));
+            return current.filter(metrics ->
+                    metrics.threads().stream().anyMatch(thread -> thread.reportedAt().isAfter(limit)));
+        };
+        return Awaitility.await().atMost(AWAIT_TIMEOUT).until(newReport, Optional::isPresent).orElseThrow();
     }
 
     private static void await(Callable<Boolean> condition) {

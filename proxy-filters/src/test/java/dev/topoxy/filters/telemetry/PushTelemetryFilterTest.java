@@ -93,6 +93,7 @@ class PushTelemetryFilterTest {
         assertThat(again.subscriptionId())
                 .isEqualTo(first.subscriptionId())
                 .isEqualTo(new Subscription(TelemetrySettings.DEFAULT).id());
+        assertThat(again.pushIntervalMs()).isEqualTo(10_000);
         assertThat(again.deltaTemporality()).isFalse();
     }
 
