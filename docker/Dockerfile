@@ -14,8 +14,7 @@ WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2/repository \
     rm -f proxy-app/target/topoxy-*.tar.gz \
-    && mvn -B -q -ntp -DskipTests -Dspotless.check.skip -Dcompiler.checks=-XDcompilePolicy=simple \
-        -pl proxy-app -am package \
+    && mvn -B -q -ntp -DskipTests -pl proxy-app -am package \
     && mkdir /distribution && cp proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM scratch AS target
