@@ -46,6 +46,8 @@ class SignedUrlLoginIT {
 
     private static final String TOPIC = "by-signed-url";
     private static final String APPLICATION = "signed-url-application";
+    private static final String ALLOWED_KEY = "AKIAIOSFODNN7EXAMPLE";
+    private static final String OTHER_KEY = "AKIAI44QH8DHBEXAMPLE";
     private static final String HANDLER = "dev.topoxy.testplugin.SignedUrlLogin";
     private static final String MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule";
 
@@ -55,7 +57,6 @@ class SignedUrlLoginIT {
     private static Path jar;
     private static KafkaCluster cluster;
 
-    /** Only carol may write to the topic. */
     @BeforeAll
     static void start() throws Exception {
         jar = TestPluginJar.built(
@@ -69,7 +70,7 @@ class SignedUrlLoginIT {
                 .withProperty("listener.name.client.oauthbearer.sasl.jaas.config", MODULE + " required;")
                 .withProperty("listener.name.client.oauthbearer.sasl.server.callback.handler.class", HANDLER));
         cluster.createTopics(1, TOPIC);
-        AccessControlEntry all = new AccessControlEntry("User:carol", "*", AclOperation.ALL, AclPermissionType.ALLOW);
+        AccessControlEntry all = new AccessControlEntry("User:" + ALLOWED_KEY, "*", AclOperation.ALL, AclPermissionType.ALLOW);
         cluster.admin()
                 .createAcls(List.of(
                         new AclBinding(new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL), all),
@@ -112,27 +113,26 @@ class SignedUrlLoginIT {
     }
 
     @Test
-    void the_token_of_a_client_reaches_the_broker_unchanged() throws Exception {
+    void a_token_reaches_the_broker_unchanged_and_its_access_key_is_the_principal() throws Exception {
         Thread test = Thread.currentThread();
         ClassLoader before = test.getContextClassLoader();
         try (URLClassLoader withHandler =
                         new URLClassLoader(new URL[] {jar.toUri().toURL()}, before);
                 RecordingPluginProxy proxy = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of())) {
             test.setContextClassLoader(withHandler);
-            produce(login(proxy.bootstrap(), "carol"));
-            assertThatThrownBy(() -> produce(login(proxy.bootstrap(), "mallory")))
+            produce(login(proxy.bootstrap(), ALLOWED_KEY));
+            assertThatThrownBy(() -> produce(login(proxy.bootstrap(), OTHER_KEY)))
                     .hasRootCauseInstanceOf(TopicAuthorizationException.class);
 
             StreamsApp.Setup application =
-                    StreamsApp.Setup.of(proxy.bootstrap(), APPLICATION).withSettings(login(proxy.bootstrap(), "carol"));
+                    StreamsApp.Setup.of(proxy.bootstrap(), APPLICATION).withSettings(login(proxy.bootstrap(), ALLOWED_KEY));
             cluster.createTopics(1, application.topics().all().toArray(String[]::new));
             try (StreamsApp running = StreamsApp.start(application)) {
                 await().until(() -> !proxy.record("set", APPLICATION).isEmpty());
                 assertThat(running.failure()).isEmpty();
             }
-            // Only the service can tell who signed a URL. Topoxy must not guess a name for its plugins.
             assertThat(proxy.record("set", APPLICATION).get(0))
-                    .contains(" principal=User:ANONYMOUS ", " protocol=SASL_PLAINTEXT ");
+                    .contains(" principal=User:" + ALLOWED_KEY + " ", " protocol=SASL_PLAINTEXT ");
         } finally {
             test.setContextClassLoader(before);
         }
@@ -157,7 +157,7 @@ class SignedUrlLoginIT {
                     topology.description:
                       plugins.directory: %s
                 """.formatted(
-                        cluster.bootstrap(), port, port + 1, port + 1, HANDLER, options("carol"), plugins));
+                        cluster.bootstrap(), port, port + 1, port + 1, HANDLER, options(ALLOWED_KEY), plugins));
         Path log = Workspace.target("logs").resolve("signed-url-proxy.log");
         try (ProxyProcess proxy = ProxyProcess.withConfig(config, "127.0.0.1:" + port, log)) {
             produce(Map.of("bootstrap.servers", proxy.bootstrap(), "enable.idempotence", "false"));

@@ -23,7 +23,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback
 
 /**
  * Creates tokens like those of Amazon MSK with IAM, and verifies them in a broker. A token is a signed URL of the region
- * in Base64, not a JWT. The option {@code user} names the user.
+ * in Base64, not a JWT. The option {@code user} is the access key ID.
  */
 public final class SignedUrlLogin implements AuthenticateCallbackHandler {
 
@@ -60,7 +60,7 @@ public final class SignedUrlLogin implements AuthenticateCallbackHandler {
                 .format(Instant.now());
         String url = "https://kafka.eu-central-1.amazonaws.com/?Action=kafka-cluster%3AConnect"
                 + "&X-Amz-Algorithm=AWS4-HMAC-SHA256&" + CREDENTIAL + user
-                + "%2Feu-central-1%2Fkafka-cluster%2Faws4_request&X-Amz-Date=" + date
+                + "%2F" + date.substring(0, 8) + "%2Feu-central-1%2Fkafka-cluster%2Faws4_request&X-Amz-Date=" + date
                 + "&X-Amz-Expires=900&X-Amz-SignedHeaders=host&X-Amz-Security-Token=" + SESSION;
         return Base64.getUrlEncoder()
                 .withoutPadding()

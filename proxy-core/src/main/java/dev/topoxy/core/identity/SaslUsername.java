@@ -1,5 +1,6 @@
 package dev.topoxy.core.identity;
 
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -21,6 +22,10 @@ final class SaslUsername {
     private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u[0-9a-fA-F]{4}|.)", Pattern.DOTALL);
     private static final Pattern BEARER_JWT = Pattern.compile(
             "bearer +[-_a-zA-Z0-9]*\\.([-_a-zA-Z0-9]*)(?:\\.[-_.a-zA-Z0-9]*)?", Pattern.CASE_INSENSITIVE);
+    private static final Pattern BEARER_BASE64 = Pattern.compile("bearer +([-_a-zA-Z0-9]+)", Pattern.CASE_INSENSITIVE);
+    private static final Pattern AWS_CREDENTIAL = Pattern.compile("X-Amz-Credential", Pattern.CASE_INSENSITIVE);
+    private static final Pattern AWS_ACCESS_KEY_ID =
+            Pattern.compile("[?&]X-Amz-Credential=([A-Z0-9]{16,128})/\\d{8}/[-a-z0-9]+/kafka-cluster/aws4_request");
     private static final Pattern DELEGATION_TOKEN = Pattern.compile(",tokenauth=true", Pattern.CASE_INSENSITIVE);
     private static final char NUL = 0;
 
@@ -75,7 +80,7 @@ final class SaslUsername {
     }
 
     /**
-     * Parses an OAUTHBEARER message (RFC 7628) with a JWT: {@code n,a=authzid,^Akey=value^A...^A^A}. Only the field
+     * Parses an OAUTHBEARER message (RFC 7628): {@code n,a=authzid,^Akey=value^A...^A^A}. Only the field
      * {@code auth} contains the client's credential. All others are extensions with arbitrary content. Like brokers,
      * this method uses the last {@code auth} field and ignores the case of the scheme.
      */
@@ -90,15 +95,32 @@ final class SaslUsername {
                 credential = field.substring("auth=".length());
             }
         }
-        Matcher bearer = BEARER_JWT.matcher(credential);
-        if (!bearer.matches()) {
-            return Optional.empty();
-        }
         try {
-            return subject(new String(Base64.getUrlDecoder().decode(bearer.group(1)), StandardCharsets.UTF_8));
+            Matcher jwt = BEARER_JWT.matcher(credential);
+            if (jwt.matches()) {
+                return subject(decodeBase64(jwt.group(1)));
+            }
+            Matcher base64 = BEARER_BASE64.matcher(credential);
+            return base64.matches() ? accessKeyId(decodeBase64(base64.group(1))) : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    private static String decodeBase64(String text) {
+        return new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns the ID of the access key that signed a token for Amazon MSK. The ID is not secret. Returns empty if the
+     * URL names several credentials, because the broker may have verified any of them.
+     */
+    private static Optional<String> accessKeyId(String signedUrl) {
+        String url = URLDecoder.decode(signedUrl, StandardCharsets.UTF_8);
+        if (!url.startsWith("https://") || AWS_CREDENTIAL.matcher(url).results().count() != 1) {
+            return Optional.empty();
+        }
+        return AWS_ACCESS_KEY_ID.matcher(url).results().findFirst().map(id -> id.group(1));
     }
 
     /** Returns the outermost {@code sub} claim. A nested one identifies an actor (RFC 8693). */

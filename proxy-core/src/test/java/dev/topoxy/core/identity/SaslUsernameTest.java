@@ -95,6 +95,27 @@ class SaslUsernameTest {
                 .isEmpty();
     }
 
+    private static byte[] mskToken(String moreParameters) {
+        String url = "https://kafka.eu-central-1.amazonaws.com/?Action=kafka-cluster%3AConnect"
+                + "&X-Amz-Credential=AKIAIOSFODNN7EXAMPLE%2F20260101%2Feu-central-1%2Fkafka-cluster%2Faws4_request"
+                + "&X-Amz-Signature=0123abcd" + moreParameters;
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(url));
+        return bytes("n,,\u0001auth=Bearer " + token + "\u0001\u0001");
+    }
+
+    @Test
+    void the_user_of_an_msk_token_is_its_access_key_id() {
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", mskToken("&User-Agent=aws-msk-iam-auth%2F2.3.2")))
+                .contains("AKIAIOSFODNN7EXAMPLE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"&X-Amz-Credential=OTHER", "&x-amz-credential=OTHER", "&X-Amz-%43redential=OTHER", "&a=%"})
+    void the_user_of_an_ambiguous_msk_token_is_unknown(String moreParameters) {
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", mskToken(moreParameters)))
+                .isEmpty();
+    }
+
     @Test
     void a_kerberos_token_has_no_readable_user_name() {
         assertThat(SaslUsername.claimedBy("GSSAPI", bytes("\0alice\0secret"))).isEmpty();
