@@ -17,7 +17,7 @@ public final class ConfigReference {
                 listen: 127.0.0.1:19092
             ```
 
-            ```
+            ```sh
             bin/topoxy --config topoxy.yaml --check
             bin/topoxy --config topoxy.yaml
             ```

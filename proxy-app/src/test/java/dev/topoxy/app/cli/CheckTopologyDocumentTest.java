@@ -98,7 +98,7 @@ class CheckTopologyDocumentTest {
         writeTopology(FILTER, "count()");
 
         CommandException failure = run(example("sh"), running).orElseThrow();
-        assertThat(failure.output() + "topoxy: " + failure.getMessage() + "\n").isEqualTo(example(""));
+        assertThat(failure.output() + "topoxy: " + failure.getMessage() + "\n").isEqualTo(example("text"));
         assertThat(failure.exitCode()).isEqualTo(4);
 
         String workflow = example("yaml").replace("/target/topology.txt", TOPOLOGY.toString());

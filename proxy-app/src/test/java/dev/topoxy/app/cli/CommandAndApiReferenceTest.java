@@ -39,7 +39,7 @@ class CommandAndApiReferenceTest {
     }
 
     private static String section(String title, String help) {
-        return "\n## " + title + "\n\n```\n" + help + "```\n";
+        return "\n## " + title + "\n\n```text\n" + help + "```\n";
     }
 
     private static void assertGenerated(String name, String generated) throws IOException {
