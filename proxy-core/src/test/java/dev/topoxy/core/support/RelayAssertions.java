@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.time.Duration;
 
 /** Assertions about a {@link TestProxy} and its clients. */
 public final class RelayAssertions {
@@ -18,7 +19,7 @@ public final class RelayAssertions {
 
     /** Checks that all sessions and broker connections have ended. */
     public static void assertNothingLeft(TestProxy proxy, ScriptedBroker broker) {
-        await().untilAsserted(() -> {
+        await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
             assertThat(proxy.server().sessionCount()).isZero();
             assertThat(broker.open()).isZero();
         });

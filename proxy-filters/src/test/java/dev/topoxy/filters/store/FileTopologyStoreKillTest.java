@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the process of a file store with SIGKILL at random times. */
+@Tag("long")
 class FileTopologyStoreKillTest {
 
     private static final int PUSHES = 1_000;

@@ -12,9 +12,11 @@ import dev.topoxy.filters.support.StreamsGroup;
 import dev.topoxy.filters.support.StubBroker;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("long")
 class ClientWarningsTest {
 
     @Test
