@@ -2,6 +2,7 @@ package dev.topoxy.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.docs.ExampleKind;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,22 +39,19 @@ class DocumentsTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^()\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
-    private static final Pattern YAML = Pattern.compile("```yaml\\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern COMMAND = Pattern.compile("bin/topoxy\\b([^`|;)\\n]*)");
     private static final Pattern IMAGE = Pattern.compile("(?:image: |IMAGE:-)([\\w./-]+/topoxy:[\\w.]+)");
     private static final Pattern ETC = Pattern.compile("/etc/topoxy/([\\w./-]+)");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
     /** A certificate with its key, for configurations that refer to key files. */
-    private static Path keyFile = Path.of("");
+    private static SelfSigned key;
 
     @TempDir
     Path directory;
 
     @BeforeAll
-    static void makeKeyFile(@TempDir Path shared) {
-        keyFile = SelfSigned.make(shared, "documented", "CN=kafka.example.com", "dns:kafka.example.com")
-                .pem();
+    static void makeKey(@TempDir Path shared) {
+        key = SelfSigned.make(shared, "documented", "CN=kafka.example.com", "dns:kafka.example.com");
     }
 
     static List<Path> documents() throws IOException {
@@ -101,16 +98,17 @@ class DocumentsTest {
                 .toList();
     }
 
-    static Stream<String> configurations() throws IOException {
-        List<String> all = new ArrayList<>();
-        for (Path document : documents()) {
-            YAML.matcher(Files.readString(document))
-                    .results()
-                    .map((MatchResult result) -> result.group(1))
-                    .filter(block -> block.startsWith("clusters:") || block.contains("\nclusters:"))
-                    .forEach(all::add);
+    static Stream<String> configurations() {
+        return ExampleKind.CONFIGURATION.texts().stream().map(DocumentsTest::complete);
+    }
+
+    /** Turns an excerpt into a whole file. Its indentation shows the section that it belongs to. */
+    private static String complete(String yaml) {
+        if (yaml.contains("clusters:")) {
+            return yaml;
         }
-        return all.stream();
+        String cluster = "clusters:\n  - bootstrap.servers: broker1:9092\n";
+        return cluster + (yaml.startsWith("      ") ? "    upstream:\n" : "") + yaml;
     }
 
     @ParameterizedTest
@@ -122,11 +120,12 @@ class DocumentsTest {
                 .forEach(result -> environment.put(
                         result.group(1),
                         result.group(1).endsWith("SERVERS") ? "broker1:9092" : "some-secret-of-enough-characters"));
+        environment.put("KEYSTORE_PASSWORD", SelfSigned.PASSWORD);
         Files.createDirectory(directory.resolve("plugins"));
         for (MatchResult named : ETC.matcher(yaml).results().toList()) {
             Path mounted = directory.resolve(named.group(1));
             Files.createDirectories(mounted.resolve("..").normalize());
-            Files.copy(keyFile, mounted, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(named.group(1).endsWith(".p12") ? key.keystore() : key.pem(), mounted, StandardCopyOption.REPLACE_EXISTING);
         }
         Path file = Files.writeString(
                 directory.resolve("topoxy.yaml"),
@@ -139,36 +138,6 @@ class DocumentsTest {
             throw new AssertionError("The configuration must only be checked");
         });
         assertThat(topoxy.run("check", "--config", file.toString()))
-                .as(output.toString())
-                .isZero();
-    }
-
-    static Stream<String> commands() throws IOException {
-        List<String> all = new ArrayList<>();
-        for (Path document : documents()) {
-            COMMAND.matcher(Files.readString(document))
-                    .results()
-                    .map(result -> result.group(1).strip())
-                    .forEach(all::add);
-        }
-        return all.stream().distinct();
-    }
-
-    /** With {@code --help}, the program only checks the name and the options of the command. */
-    @ParameterizedTest
-    @MethodSource("commands")
-    void documented_commands_exist_with_these_options(String command) {
-        StringWriter output = new StringWriter();
-        PrintWriter out = new PrintWriter(output, true);
-        Topoxy topoxy = new Topoxy(out, out, Map.of(), directory, config -> {
-            throw new AssertionError("The command must only print its help");
-        });
-        List<String> arguments = new ArrayList<>(List.of(command.split("\\s+")));
-        arguments.removeIf(String::isEmpty);
-        if (!arguments.contains("completion")) {
-            arguments.add("--help");
-        }
-        assertThat(topoxy.run(arguments.toArray(String[]::new)))
                 .as(output.toString())
                 .isZero();
     }
@@ -213,10 +182,5 @@ class DocumentsTest {
         protected CompletableFuture<Void> remove(String groupId) {
             throw new AssertionError("The configuration must only be checked");
         }
-    }
-
-    @Test
-    void the_documentation_contains_configurations() throws IOException {
-        assertThat(configurations()).hasSizeGreaterThan(5);
     }
 }

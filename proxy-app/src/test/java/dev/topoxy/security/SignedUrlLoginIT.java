@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.docs.Example;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
@@ -97,19 +98,13 @@ class SignedUrlLoginIT {
     }
 
     private static Map<String, String> login(String bootstrap, String user) {
-        return Map.of(
-                "bootstrap.servers",
-                bootstrap,
-                "enable.idempotence",
-                "false",
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "OAUTHBEARER",
-                "sasl.login.callback.handler.class",
-                HANDLER,
-                "sasl.jaas.config",
-                options(user));
+        Map<String, String> settings =
+                new HashMap<>(Example.properties(Example.find("docs/managed.md", "sasl.mechanism=")));
+        settings.put("bootstrap.servers", bootstrap);
+        settings.put("enable.idempotence", "false");
+        settings.replace("sasl.login.callback.handler.class", HANDLER);
+        settings.replace("sasl.jaas.config", MODULE + " required;", options(user));
+        return settings;
     }
 
     @Test

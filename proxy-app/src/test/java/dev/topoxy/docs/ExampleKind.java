@@ -1,0 +1,86 @@
+package dev.topoxy.docs;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Assigns each example to the test that runs it. The first kind that matches applies. Tests run all examples of a kind,
+ * so most new examples need no new code.
+ */
+public enum ExampleKind {
+    /** Not run, because they need a registry, a Kubernetes node, another machine, or root access. */
+    MANUAL(
+            "sh",
+            "docker buildx build .* --push \\.",
+            "image=.*Chart.yaml\\)",
+            ".* && docker push \\S+",
+            "helm test topoxy --namespace topoxy",
+            "ssh -L \\S+ HOST",
+            "useradd --system topoxy",
+            "systemctl enable --now topoxy"),
+    /** Part of {@code .ci/run} or {@code docker/check}. */
+    BUILD("sh", "\\./demo", "mvn verify", "mvn (-q -B )?-DskipTests package( && docker/build \\S+)?"),
+    /** Run by {@code docker/check-docs}. */
+    DOCKER("sh", "docker[ /].*"),
+
+    // CommandsIT
+    INSTALLATION("sh", "(tar|cd|javac|mkdir|jar|openssl|source) .*"),
+    CONFIGURATION_CHECK("sh", "bin/topoxy (check .*|.* --check)"),
+    START("sh", "bin/topoxy --.*"),
+    SNI_QUERY("sh", "bin/topoxy .* broker-1\\.kafka\\.example\\.com:9093"),
+    TLS_QUERY("sh", "(bin/topoxy|curl|kafka-\\S+) .*(example\\.com|client\\.properties).*"),
+    QUERY("sh", "((bin/)?topoxy|curl|kafka-\\S+|\\(echo) .*"),
+    SYSTEMD_UNIT("ini", "\\[Unit].*"),
+    WORKFLOW("yaml", "name: .*\njobs:.*"),
+    PROMETHEUS("yaml", "scrape_configs:.*"),
+
+    // KubernetesIT
+    POD_ACCESS("sh", "kubectl .*(port-forward|exec) .*"),
+    HELM_INSTALL("sh", "helm install .*"),
+    KUBERNETES_QUERY("sh", "kubectl .*get .*", "helm template .*"),
+    MANIFEST("yaml", "apiVersion:.*"),
+    KUBERNETES_STEP(
+            "sh|yaml",
+            "kubectl create configmap topoxy .*",
+            "helm uninstall topoxy .*",
+            "metadata:.*topoxy.dev/inject.*",
+            "dependencies:.*name: topoxy.*",
+            " +spec:.*topoxy.sidecar.container.*"),
+
+    /** All or part of Topoxy's configuration file. Loaded by DocumentsTest. */
+    CONFIGURATION("yaml", ".*"),
+    /** Used by the clients in CommandsIT and SignedUrlLoginIT. */
+    CLIENT_SETTINGS("properties", "bootstrap.servers=.*", "# client.properties.*", ".*IAMOAuthBearer.*"),
+    /** Compiled and run by CheckTopologyDocumentTest and ExamplePluginIT. */
+    JAVA("java", ".*class (TopologyTest|AnnouncingPlugin) .*"),
+    /** Outputs and diagrams. */
+    ILLUSTRATION("text|json|mermaid", ".*");
+
+    private final String languages;
+    private final Pattern text;
+
+    ExampleKind(String languages, String... texts) {
+        this.languages = languages;
+        this.text = Pattern.compile(String.join("|", texts), Pattern.DOTALL);
+    }
+
+    static Optional<ExampleKind> of(Example example) {
+        return Stream.of(values())
+                .filter(kind -> example.language().matches(kind.languages))
+                .filter(kind -> kind.text.matcher(example.text()).matches())
+                .findFirst();
+    }
+
+    List<Example> examples() {
+        return Example.all()
+                .filter(example -> of(example).equals(Optional.of(this)))
+                .toList();
+    }
+
+    /** Returns the texts of the examples, without duplicates. */
+    public List<String> texts() {
+        return examples().stream().map(Example::text).distinct().toList();
+    }
+}

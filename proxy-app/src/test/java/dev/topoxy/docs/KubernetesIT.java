@@ -1,0 +1,131 @@
+package dev.topoxy.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the documented commands and manifests against an API server. There are no nodes, so pods never start. */
+@Tag("long")
+class KubernetesIT {
+
+    private static final String CHART_README = "helm/topoxy/README.md";
+    private static final String IN_CHART = "cd topoxy; ";
+
+    private static Shell shell;
+
+    @BeforeAll
+    static void startApiServer(@TempDir Path home) {
+        shell = new Shell(home);
+        shell.assumeInstalled("etcd", "kube-apiserver", "kubectl", "helm", "openssl");
+        shell.export("KUBECONFIG", home.resolve("kubeconfig").toString());
+        shell.export("CHART", Example.ROOT.resolve("helm/topoxy").toString());
+        shell.export("STORAGE", "http://127.0.0.1:" + FreePorts.one());
+        shell.export("PORT", Integer.toString(FreePorts.one()));
+        shell.run("""
+                cp -RL "$CHART" topoxy
+                openssl genrsa -out accounts.key 2048
+                echo secret,admin,1,system:masters > tokens.csv
+                kubectl config set-cluster test --server "https://127.0.0.1:$PORT" --insecure-skip-tls-verify
+                kubectl config set-credentials admin --token secret
+                kubectl config set-context test --cluster test --user admin --namespace default
+                kubectl config use-context test
+                """);
+        shell.startServer("etcd --listen-client-urls $STORAGE --advertise-client-urls $STORAGE"
+                + " --listen-peer-urls http://127.0.0.1:" + FreePorts.one(), "ready to serve client requests");
+        shell.startServer("""
+                kube-apiserver --etcd-servers $STORAGE --bind-address 127.0.0.1 --secure-port $PORT \
+                --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/16 \
+                --cert-dir certificates --token-auth-file tokens.csv --disable-admission-plugins ServiceAccount \
+                --service-account-key-file accounts.key --service-account-signing-key-file accounts.key \
+                --service-account-issuer https://localhost \
+                --feature-gates MutatingAdmissionPolicy=true --runtime-config api/beta=true
+                """, "Serving securely");
+        shell.expect("kubectl get --raw /readyz; kubectl get namespace default", "Active");
+        shell.run("kubectl create namespace topoxy");
+        shell.replace(" --wait", "");
+        shell.replace("-f FILE", "-f examples/gateway.yaml");
+    }
+
+    @AfterAll
+    static void stopApiServer() {
+        shell.close();
+    }
+
+    @Test
+    void the_manifests_and_their_config_maps_are_accepted() throws IOException {
+        for (Example manifest : ExampleKind.MANIFEST.examples()) {
+            shell.write("topoxy.yaml", Example.find(manifest.document(), "clusters:"));
+            shell.run(Example.find(manifest.document(), "kubectl create configmap"));
+            shell.write("manifest.yaml", manifest.text());
+            shell.run("kubectl create --validate=strict -f manifest.yaml; kubectl delete configmap topoxy");
+        }
+    }
+
+    @Test
+    void the_chart_can_be_installed_and_uninstalled() {
+        for (String install : ExampleKind.HELM_INSTALL.texts()) {
+            assertThat(shell.run(IN_CHART + install)).contains("STATUS: deployed");
+            ExampleKind.KUBERNETES_QUERY.texts().forEach(query -> shell.run(IN_CHART + query));
+            shell.run(Example.find(CHART_README, "helm uninstall"));
+        }
+    }
+
+    @Test
+    void a_pod_with_the_label_gets_the_sidecar() throws IOException {
+        shell.write("labeled.yaml", Example.find(CHART_README, "topoxy.dev/inject") + """
+                  name: labeled
+                apiVersion: v1
+                kind: Pod
+                spec: {containers: [{name: orders, image: orders}]}
+                """);
+        shell.run(IN_CHART + Example.find(CHART_README, "sidecar-injected.yaml"));
+        try {
+            shell.expect("kubectl create --dry-run=server -f labeled.yaml -o yaml", "registry.example.com/topoxy:");
+        } finally {
+            shell.run(Example.find(CHART_README, "helm uninstall"));
+        }
+    }
+
+    @Test
+    void another_chart_can_include_the_sidecar() throws IOException {
+        shell.write(
+                "orders/Chart.yaml",
+                "apiVersion: v2\nname: orders\nversion: 1.0.0\n" + Example.find(CHART_README, "dependencies:"));
+        shell.write(
+                "orders/values.yaml",
+                "topoxy:\n" + shell.run("cat topoxy/examples/sidecar-included.yaml").indent(2));
+        shell.write("orders/templates/deployment.yaml", """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: orders}
+                spec:
+                  selector: {matchLabels: {app: orders}}
+                  template:
+                    metadata: {labels: {app: orders}}
+                %s
+                      containers: [{name: orders, image: orders}]
+                """.formatted(Example.find(CHART_README, "topoxy.sidecar.container")));
+
+        shell.run("cd orders; helm dependency update; helm install orders .");
+
+        assertThat(shell.run("kubectl get deployment orders -o jsonpath={..initContainers[0].image}"))
+                .contains("topoxy/topoxy:");
+    }
+
+    @Test
+    void commands_that_connect_to_a_pod_fail_only_because_it_has_no_node() {
+        shell.run("kubectl run pending --image topoxy; kubectl --namespace topoxy run pending --image topoxy");
+
+        for (String command : ExampleKind.POD_ACCESS.texts()) {
+            assertThat(shell.run("! " + command.replace("NAME", "pending")))
+                    .containsAnyOf("pod is not running", "does not have a host assigned");
+        }
+    }
+}
