@@ -125,7 +125,10 @@ class DocumentsTest {
         for (MatchResult named : ETC.matcher(yaml).results().toList()) {
             Path mounted = directory.resolve(named.group(1));
             Files.createDirectories(mounted.resolve("..").normalize());
-            Files.copy(named.group(1).endsWith(".p12") ? key.keystore() : key.pem(), mounted, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    named.group(1).endsWith(".p12") ? key.keystore() : key.pem(),
+                    mounted,
+                    StandardCopyOption.REPLACE_EXISTING);
         }
         Path file = Files.writeString(
                 directory.resolve("topoxy.yaml"),

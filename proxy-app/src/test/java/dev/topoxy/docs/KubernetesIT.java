@@ -37,8 +37,10 @@ class KubernetesIT {
                 kubectl config set-context test --cluster test --user admin --namespace default
                 kubectl config use-context test
                 """);
-        shell.startServer("etcd --listen-client-urls $STORAGE --advertise-client-urls $STORAGE"
-                + " --listen-peer-urls http://127.0.0.1:" + FreePorts.one(), "ready to serve client requests");
+        shell.startServer(
+                "etcd --listen-client-urls $STORAGE --advertise-client-urls $STORAGE"
+                        + " --listen-peer-urls http://127.0.0.1:" + FreePorts.one(),
+                "ready to serve client requests");
         shell.startServer("""
                 kube-apiserver --etcd-servers $STORAGE --bind-address 127.0.0.1 --secure-port $PORT \
                 --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/16 \
@@ -100,7 +102,8 @@ class KubernetesIT {
                 "apiVersion: v2\nname: orders\nversion: 1.0.0\n" + Example.find(CHART_README, "dependencies:"));
         shell.write(
                 "orders/values.yaml",
-                "topoxy:\n" + shell.run("cat topoxy/examples/sidecar-included.yaml").indent(2));
+                "topoxy:\n"
+                        + shell.run("cat topoxy/examples/sidecar-included.yaml").indent(2));
         shell.write("orders/templates/deployment.yaml", """
                 apiVersion: apps/v1
                 kind: Deployment
@@ -111,7 +114,8 @@ class KubernetesIT {
                     metadata: {labels: {app: orders}}
                 %s
                       containers: [{name: orders, image: orders}]
-                """.formatted(Example.find(CHART_README, "topoxy.sidecar.container")));
+                """.formatted(
+                        Example.find(CHART_README, "topoxy.sidecar.container")));
 
         shell.run("cd orders; helm dependency update; helm install orders .");
 

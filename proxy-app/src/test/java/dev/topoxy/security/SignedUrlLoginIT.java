@@ -71,7 +71,8 @@ class SignedUrlLoginIT {
                 .withProperty("listener.name.client.oauthbearer.sasl.jaas.config", MODULE + " required;")
                 .withProperty("listener.name.client.oauthbearer.sasl.server.callback.handler.class", HANDLER));
         cluster.createTopics(1, TOPIC);
-        AccessControlEntry all = new AccessControlEntry("User:" + ALLOWED_KEY, "*", AclOperation.ALL, AclPermissionType.ALLOW);
+        AccessControlEntry all =
+                new AccessControlEntry("User:" + ALLOWED_KEY, "*", AclOperation.ALL, AclPermissionType.ALLOW);
         cluster.admin()
                 .createAcls(List.of(
                         new AclBinding(new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL), all),
@@ -119,8 +120,8 @@ class SignedUrlLoginIT {
             assertThatThrownBy(() -> produce(login(proxy.bootstrap(), OTHER_KEY)))
                     .hasRootCauseInstanceOf(TopicAuthorizationException.class);
 
-            StreamsApp.Setup application =
-                    StreamsApp.Setup.of(proxy.bootstrap(), APPLICATION).withSettings(login(proxy.bootstrap(), ALLOWED_KEY));
+            StreamsApp.Setup application = StreamsApp.Setup.of(proxy.bootstrap(), APPLICATION)
+                    .withSettings(login(proxy.bootstrap(), ALLOWED_KEY));
             cluster.createTopics(1, application.topics().all().toArray(String[]::new));
             try (StreamsApp running = StreamsApp.start(application)) {
                 await().until(() -> !proxy.record("set", APPLICATION).isEmpty());
