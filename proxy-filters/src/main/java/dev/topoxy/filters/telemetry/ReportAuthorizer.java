@@ -27,70 +27,71 @@ final class ReportAuthorizer {
     /** Heap size of a key and its value, without their texts. */
     private static final int BYTES_PER_ENTRY = 64;
 
-    private record Access(String user, String groupId) {}
-
-    /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
-    private record ProcessKey(String groupId, Uuid instanceId) {}
+    /** The user cannot be the key for permissions, because some logins do not reveal its name. */
+    private record Reporter(String groupId, Uuid instanceId) {
+        long bytes() {
+            return BYTES_PER_ENTRY + HeapSize.of(groupId);
+        }
+    }
 
     private final VerifiedClients clients;
     private final KnownMembers members;
-    private final EvictingMap<Access, Boolean> permissions;
+    private final EvictingMap<Reporter, Boolean> permissions;
     private final EvictingMap<Sender, Uuid> instanceIds;
-    private final EvictingMap<ProcessKey, Boolean> processes;
+
+    /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
+    private final EvictingMap<Reporter, Boolean> processes;
 
     ReportAuthorizer(VerifiedClients clients, KnownMembers members, HeapShare share, LongSupplier nanoTime) {
         this.clients = clients;
         this.members = members;
-        this.permissions =
-                new EvictingMap<>(share, (access, allowed) -> bytes(access.user(), access.groupId()), EXPIRY, nanoTime);
-        this.instanceIds =
-                new EvictingMap<>(share, (sender, id) -> bytes(sender.memberId(), sender.groupId()), EXPIRY, nanoTime);
-        this.processes = new EvictingMap<>(
-                share, (process, value) -> BYTES_PER_ENTRY + HeapSize.of(process.groupId()), EXPIRY, nanoTime);
+        this.permissions = new EvictingMap<>(share, (reporter, allowed) -> reporter.bytes(), EXPIRY, nanoTime);
+        this.instanceIds = new EvictingMap<>(share, (member, id) -> bytes(member), EXPIRY, nanoTime);
+        this.processes = new EvictingMap<>(share, (reporter, value) -> reporter.bytes(), EXPIRY, nanoTime);
     }
 
-    private static long bytes(String name, String groupId) {
-        return BYTES_PER_ENTRY + HeapSize.of(name) + HeapSize.of(groupId);
+    private static long bytes(Sender member) {
+        return BYTES_PER_ENTRY + HeapSize.of(member.memberId()) + HeapSize.of(member.groupId());
     }
 
     /** Returns whether the client may report. Fails if the broker cannot be asked. */
     CompletableFuture<Boolean> mayReport(Sender sender, Uuid instanceId, Call call) {
-        boolean isVerified =
-                sender.isMember() ? tryBindMember(sender, instanceId, call) : tryAddProcess(sender, instanceId, call);
-        return isVerified ? mayRead(sender.groupId(), call) : CompletableFuture.completedFuture(false);
-    }
-
-    private CompletableFuture<Boolean> mayRead(String groupId, Call call) {
-        Access access = new Access(call.context().principal().getName(), groupId);
-        Boolean known = permissions.get(access);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
+        Reporter reporter = new Reporter(sender.groupId(), instanceId);
+        if (!isVerified(sender, reporter, call)) {
+            return CompletableFuture.completedFuture(false);
         }
-        return GroupQueries.hasReadAccess(call, groupId).thenApply(allowed -> {
-            Boolean unused = permissions.compute(access, old -> allowed);
-            return allowed;
-        });
+        return mayRead(reporter, call).thenApply(allowed -> allowed && tryBind(sender, reporter));
     }
 
-    private boolean tryBindMember(Sender sender, Uuid instanceId, Call call) {
+    private boolean isVerified(Sender sender, Reporter reporter, Call call) {
+        if (!sender.isMember()) {
+            return processes.get(reporter) != null || clients.contains(sender, call.context());
+        }
         if (!members.mayHaveMember(sender.groupId(), sender.memberId())) {
             return false;
         }
         Uuid bound = instanceIds.get(sender);
-        if (bound != null) {
-            // Only reports of the bound client extend the binding.
-            return bound.equals(instanceId) && instanceIds.use(sender) != null;
-        }
-        return clients.contains(sender, call.context())
-                && instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first));
+        return bound == null ? clients.contains(sender, call.context()) : bound.equals(reporter.instanceId());
     }
 
-    private boolean tryAddProcess(Sender sender, Uuid instanceId, Call call) {
-        ProcessKey process = new ProcessKey(sender.groupId(), instanceId);
-        if (processes.get(process) == null && !clients.contains(sender, call.context())) {
-            return false;
+    private CompletableFuture<Boolean> mayRead(Reporter reporter, Call call) {
+        Boolean known = permissions.get(reporter);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
         }
-        Boolean unused = processes.compute(process, known -> true);
-        return true;
+        return GroupQueries.hasReadAccess(call, reporter.groupId()).thenApply(allowed -> {
+            Boolean unused = permissions.compute(reporter, old -> allowed);
+            return allowed;
+        });
+    }
+
+    /** Remembers the client for its later reports. Returns false if another client has just taken the member. */
+    private boolean tryBind(Sender sender, Reporter reporter) {
+        if (!sender.isMember()) {
+            Boolean unused = processes.compute(reporter, known -> true);
+            return true;
+        }
+        Uuid instanceId = reporter.instanceId();
+        return instanceId.equals(instanceIds.compute(sender, first -> first == null ? instanceId : first));
     }
 }

@@ -170,6 +170,19 @@ class PushTelemetryFilterTest {
         assertThat(collector.groupIds()).isEmpty();
     }
 
+    /** With Kerberos or opaque tokens, the proxy sees the same user for all clients. */
+    @Test
+    void clients_that_look_alike_do_not_share_their_permissions() throws InterruptedException {
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.GROUP_AUTHORIZATION_FAILED));
+        assertThat(report(THREAD, ofMember("shop"))).isEqualTo(REJECTED);
+
+        heartbeat("shop", Errors.NONE);
+        assertThat(report(THREAD, ofMember("shop"))).isEqualTo(STORED);
+
+        broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.GROUP_AUTHORIZATION_FAILED));
+        assertThat(report("shop-1-admin", ofProcess("shop"))).isEqualTo(REJECTED);
+    }
+
     @Test
     void a_client_with_another_subscription_is_asked_to_renew_it_and_its_metrics_count() throws InterruptedException {
         assertThat(push("shop", 5)).isEqualTo(Errors.UNKNOWN_SUBSCRIPTION_ID);
