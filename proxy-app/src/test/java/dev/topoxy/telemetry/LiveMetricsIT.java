@@ -368,10 +368,13 @@ class LiveMetricsIT {
             Optional<ApplicationMetrics> current = proxy.metrics().current(group);
             // The time of a report is converted from another clock, so it can be late by the duration of the query.
             Instant limit = start.plus(Duration.between(beforeQuery, Instant.now()));
-            return current.filter(metrics ->
-                    metrics.threads().stream().anyMatch(thread -> thread.reportedAt().isAfter(limit)));
+            return current.filter(metrics -> metrics.threads().stream()
+                    .anyMatch(thread -> thread.reportedAt().isAfter(limit)));
         };
-        return Awaitility.await().atMost(AWAIT_TIMEOUT).until(newReport, Optional::isPresent).orElseThrow();
+        return Awaitility.await()
+                .atMost(AWAIT_TIMEOUT)
+                .until(newReport, Optional::isPresent)
+                .orElseThrow();
     }
 
     private static void await(Callable<Boolean> condition) {

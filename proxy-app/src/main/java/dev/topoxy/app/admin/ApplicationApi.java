@@ -63,7 +63,8 @@ final class ApplicationApi {
     /** Returns the route for the Prometheus metrics of the clusters that export them. */
     static Route metricsRoute(List<ClusterConfig> configs, List<Applications> clusters) {
         List<String> enabled = configs.stream()
-                .filter(config -> config.telemetry().filter(TelemetrySettings::prometheus).isPresent())
+                .filter(config ->
+                        config.telemetry().filter(TelemetrySettings::prometheus).isPresent())
                 .map(ClusterConfig::name)
                 .toList();
         List<Applications> exported = clusters.stream()

@@ -33,7 +33,8 @@ class PrometheusExportIT {
         String group = "exported-" + enabled;
         ShownApplication shown = new ShownApplication(FreePorts.one(), group);
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
+        Path config = Files.writeString(
+                directory.resolve("topoxy.yaml"), """
                 admin: {listen: "%s"}
                 clusters:
                   - bootstrap.servers: %s

@@ -97,7 +97,8 @@ public final class AddressRewriters {
                                         AddressRewriters::removeListeners,
                                         alloc);
                     default -> {
-                        MessageLayout layout = NodeEndpointsLayouts.of(api, version).orElse(null);
+                        MessageLayout layout =
+                                NodeEndpointsLayouts.of(api, version).orElse(null);
                         yield layout == null
                                 ? null
                                 : new NodeEndpointsRewriter(layout, NodeEndpointsLayouts.place(api), map, alloc);

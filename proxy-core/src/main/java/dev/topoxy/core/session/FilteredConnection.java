@@ -70,7 +70,8 @@ final class FilteredConnection implements ClientConnection {
             throw new IllegalArgumentException("more than one filter for the same API: " + filters);
         }
         connection.filters = List.copyOf(filters);
-        connection.apiKeys = filters.stream().mapToInt(filter -> filter.apiKey().id).toArray();
+        connection.apiKeys =
+                filters.stream().mapToInt(filter -> filter.apiKey().id).toArray();
         return connection;
     }
 

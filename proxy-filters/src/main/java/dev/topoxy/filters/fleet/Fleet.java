@@ -252,7 +252,8 @@ public final class Fleet implements AutoCloseable {
 
     /** Returns messages with the clients that this proxy has verified. */
     private List<byte[]> clientMessages() {
-        List<Long> all = metrics.map(exchange -> exchange.clients().fingerprints()).orElse(List.of());
+        List<Long> all =
+                metrics.map(exchange -> exchange.clients().fingerprints()).orElse(List.of());
         List<byte[]> messages = new ArrayList<>();
         for (int first = 0; first < all.size(); first += CLIENTS_PER_MESSAGE) {
             List<Long> part = all.subList(first, Math.min(all.size(), first + CLIENTS_PER_MESSAGE));

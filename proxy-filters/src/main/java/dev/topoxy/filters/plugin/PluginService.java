@@ -62,7 +62,9 @@ final class PluginService implements TopologyDescriptionService {
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
         return set(context, topology, () -> {
             boolean first = newestIds.of(topology).equals(topology.id());
-            Uuid id = first ? topology.id() : DescriptionDigest.deriveId(topology.id(), DescriptionDigest.of(description));
+            Uuid id = first
+                    ? topology.id()
+                    : DescriptionDigest.deriveId(topology.id(), DescriptionDigest.of(description));
             return store(context, topology, id, description);
         });
     }
@@ -86,7 +88,8 @@ final class PluginService implements TopologyDescriptionService {
             return null;
         }
         // Only the digest is kept, so that the stored description is garbage before the new one is written.
-        var storedDigest = reading.thenApply(stored -> Optional.ofNullable(stored).map(DescriptionDigest::of));
+        var storedDigest =
+                reading.thenApply(stored -> Optional.ofNullable(stored).map(DescriptionDigest::of));
         return storedDigest.thenCompose(stored -> {
             String digest = DescriptionDigest.of(description);
             if (stored.equals(Optional.of(digest))) {

@@ -27,7 +27,10 @@ abstract class TelemetryFilter<Q extends ApiMessage, R extends ApiMessage> imple
     /** Returns whether the proxy collects the metrics of this connection's client. */
     static boolean reportsToProxy(ClientConnection connection) {
         return connection.isJavaClient()
-                && connection.knownBrokerApis().filter(TelemetryFilter::hasReceiver).isEmpty();
+                && connection
+                        .knownBrokerApis()
+                        .filter(TelemetryFilter::hasReceiver)
+                        .isEmpty();
     }
 
     private static boolean hasReceiver(BrokerApis broker) {

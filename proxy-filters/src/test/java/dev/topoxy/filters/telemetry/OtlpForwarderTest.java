@@ -133,7 +133,8 @@ class OtlpForwarderTest {
 
         await().until(() -> outcomes.forwarded.get() == 1);
         assertThat(received.get(0).getResource().getAttributesList())
-                .extracting(attribute -> attribute.getKey() + "=" + attribute.getValue().getStringValue())
+                .extracting(attribute ->
+                        attribute.getKey() + "=" + attribute.getValue().getStringValue())
                 .containsExactly("client_rack=", "group_id=verified");
     }
 

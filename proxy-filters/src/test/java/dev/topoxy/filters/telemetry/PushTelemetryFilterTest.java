@@ -225,7 +225,8 @@ class PushTelemetryFilterTest {
     /** Sends a heartbeat to the coordinator. Later requests go to another broker. */
     private void heartbeat(String groupId, Errors result) {
         broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(result));
-        HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId).setMemberId("member");
+        HeartbeatRequestData request =
+                new HeartbeatRequestData().setGroupId(groupId).setMemberId("member");
         assertThat(connection.<HeartbeatResponseData>send(request, 4)).isCompletedWithValue(error(result));
         broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.NOT_COORDINATOR));
     }
