@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,6 +63,9 @@ final class PerfTools {
                 route.bootstrap(),
                 "--topic",
                 topic,
+                // The tool would pick one of 100,000 groups, and read nothing if an earlier run has used it.
+                "--group",
+                "bench-" + UUID.randomUUID(),
                 "--messages",
                 Long.toString(records),
                 "--timeout",
