@@ -10,8 +10,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
@@ -57,7 +55,7 @@ public record TopologySummary(
         InternalTopics internal = InternalTopics.of(description);
         return new TopologySummary(
                 current.digest(),
-                bytes(description),
+                DescriptionCodec.encode(description).length,
                 current.storedAt(),
                 document.versions().size(),
                 description.subtopologies().size(),
@@ -86,10 +84,5 @@ public record TopologySummary(
                 + DescriptionHeapSize.names(writes)
                 + DescriptionHeapSize.names(internal)
                 + DescriptionHeapSize.names(stores);
-    }
-
-    private static int bytes(StreamsGroupTopologyDescription description) {
-        return DescriptionCodec.encode(description)
-                .size(new ObjectSerializationCache(), ApiKeys.STREAMS_GROUP_DESCRIBE.latestVersion());
     }
 }

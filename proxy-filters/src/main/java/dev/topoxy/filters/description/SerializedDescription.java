@@ -4,7 +4,6 @@ import dev.topoxy.core.memory.HeapSize;
 import java.util.Set;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -31,10 +30,11 @@ public final class SerializedDescription extends TopologyDescription {
      * @throws RuntimeException if the protocol does not support a value
      */
     public static SerializedDescription of(StreamsGroupTopologyDescription stored, short version, boolean keepTopics) {
-        TopologyDescription message = DescriptionCodec.encode(stored);
+        if (version != DescriptionCodec.DESCRIBE_VERSION) {
+            throw new IllegalArgumentException("Cannot serialize a topology description in version " + version);
+        }
         return new SerializedDescription(
-                MessageUtil.toByteBufferAccessor(message, version).buffer().array(),
-                keepTopics ? TopologyNames.allTopics(stored) : Set.of());
+                DescriptionCodec.encode(stored), keepTopics ? TopologyNames.allTopics(stored) : Set.of());
     }
 
     /** Returns the topics that the application reads or writes. */

@@ -7,10 +7,12 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.diff.TopologyDiff;
+import dev.topoxy.filters.testplugins.Descriptions;
 import io.netty.buffer.Unpooled;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +36,8 @@ class DescriptionCodecFuzzTest {
         try {
             StreamsGroupTopologyDescriptionUpdateRequestData request = Messages.read(
                     new StreamsGroupTopologyDescriptionUpdateRequestData(), Unpooled.wrappedBuffer(body), (short) 0);
+            assertThat(DescriptionCodec.bytes(request.topologyDescription()))
+                    .isEqualTo(request.topologyDescription().size(new ObjectSerializationCache(), (short) 0));
             return Optional.of(DescriptionCodec.decode(request.topologyDescription()));
         } catch (MalformedFrameException | InvalidRequestException e) {
             return Optional.empty();
@@ -41,7 +45,7 @@ class DescriptionCodecFuzzTest {
     }
 
     private static void assertDescribable(StreamsGroupTopologyDescription description) {
-        assertThat(DescriptionCodec.encode(description).subtopologies()).hasSameSizeAs(description.subtopologies());
+        assertThat(Descriptions.described(description).subtopologies()).hasSameSizeAs(description.subtopologies());
         assertThat(DescriptionDigest.of(description)).hasSize(64);
         assertThat(TopologyDiff.between("app", description, description).isEmpty())
                 .isTrue();

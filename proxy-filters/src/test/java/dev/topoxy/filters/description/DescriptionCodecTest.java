@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.filters.support.RecordedFrames;
+import dev.topoxy.filters.testplugins.Descriptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
@@ -14,12 +16,18 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionGlobalStore;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DescriptionCodecTest {
 
@@ -34,7 +42,7 @@ class DescriptionCodecTest {
                 .get(0)
                 .topologyDescription();
 
-        assertThat(DescriptionCodec.encode(DescriptionCodec.decode(pushed))).isEqualTo(described);
+        assertThat(Descriptions.described(DescriptionCodec.decode(pushed))).isEqualTo(described);
     }
 
     @Test
@@ -43,7 +51,7 @@ class DescriptionCodecTest {
                 node("z", 1).setSourceTopics(List.of("t2", "t1", "t2")).setSuccessors(List.of("y", "x", "y"));
         TopologyDescriptionNode processor =
                 node("y", 2).setStores(List.of("s2", "s1")).setSuccessors(List.of("b", "a"));
-        var described = DescriptionCodec.encode(DescriptionCodec.decode(description(source, processor)));
+        var described = Descriptions.described(DescriptionCodec.decode(description(source, processor)));
 
         var nodes = described.subtopologies().get(0).nodes();
         assertThat(nodes.get(0).sourceTopics()).containsExactly("t2", "t1");
@@ -55,11 +63,11 @@ class DescriptionCodecTest {
     @Test
     void dynamic_sinks_empty_topologies_and_missing_successors_are_accepted() {
         TopologyDescriptionNode dynamic = node("sink", 3).setSuccessors(List.of("nowhere"));
-        var described = DescriptionCodec.encode(DescriptionCodec.decode(description(dynamic)));
+        var described = Descriptions.described(DescriptionCodec.decode(description(dynamic)));
         assertThat(described.subtopologies().get(0).nodes().get(0).sinkTopic()).isNull();
         assertThat(described.subtopologies().get(0).nodes().get(0).successors()).containsExactly("nowhere");
 
-        var empty = DescriptionCodec.encode(DescriptionCodec.decode(new TopologyDescription()));
+        var empty = Descriptions.described(DescriptionCodec.decode(new TopologyDescription()));
         assertThat(empty.subtopologies()).isEmpty();
         assertThat(empty.globalStores()).isEmpty();
     }
@@ -108,20 +116,81 @@ class DescriptionCodecTest {
         assertThat(DescriptionCodec.bytes(pushed)).isEqualTo(wire - emptyIdsEpochAndTags);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 12, 13, 16, 17, 126, 127, 128, 2_000})
+    void the_size_equals_the_size_that_kafka_calculates(int count) {
+        TopologyDescription pushed = varied(count);
+        short version = ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE.latestVersion();
+
+        assertThat(DescriptionCodec.bytes(pushed)).isEqualTo(pushed.size(new ObjectSerializationCache(), version));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 12, 13, 16, 17, 126, 127, 128, 2_000})
+    void a_description_is_serialized_like_kafka_serializes_it(int count) {
+        TopologyDescription pushed = varied(count);
+        parts(pushed).forEach(part -> part.unknownTaggedFields().clear());
+        byte[] expected =
+                MessageUtil.toByteBufferAccessor(pushed, (short) 0).buffer().array();
+        StreamsGroupTopologyDescription description = DescriptionCodec.decode(pushed);
+        short version = ApiKeys.STREAMS_GROUP_DESCRIBE.latestVersion();
+
+        for (Message message :
+                List.of(SerializedDescription.of(description, version, false), Descriptions.described(description))) {
+            assertThat(MessageUtil.toByteBufferAccessor(message, version)
+                            .buffer()
+                            .array())
+                    .isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void a_push_with_a_name_that_cannot_be_serialized_has_no_size() {
+        // Each invalid byte in a pushed name is decoded to a character of three bytes.
+        TopologyDescription pushed = description(node("\ufffd".repeat(11_000), 1));
+        assertThatThrownBy(() -> DescriptionCodec.bytes(pushed)).isInstanceOf(IllegalArgumentException.class);
+    }
+
     @Test
     void unicode_and_control_characters_are_preserved() {
         String name = "\u0000\n\u001b[31m\ud83d\ude00 кафка";
         TopologyDescription pushed = description(node(name, 1));
-        var described = DescriptionCodec.encode(DescriptionCodec.decode(reread(pushed)));
+        var described = Descriptions.described(DescriptionCodec.decode(reread(pushed)));
         assertThat(described.subtopologies().get(0).nodes().get(0).name()).isEqualTo(name);
     }
 
     @Test
     void a_description_that_cannot_be_serialized_is_detected_before_the_response() {
-        assertThatThrownBy(() -> DescriptionCodec.encode(oneSink("x".repeat(32_768))))
+        assertThatThrownBy(() -> Descriptions.described(oneSink("x".repeat(32_768))))
                 .isInstanceOf(RuntimeException.class);
-        assertThat(DescriptionCodec.encode(oneSink("x".repeat(32_767))).subtopologies())
+        assertThat(Descriptions.described(oneSink("x".repeat(32_767))).subtopologies())
                 .hasSize(1);
+    }
+
+    /** Returns a description with all kinds of parts. The lengths of its names, lists and tags depend on the count. */
+    private static TopologyDescription varied(int count) {
+        List<String> names =
+                IntStream.range(0, count).mapToObj(i -> "näme-" + (count - i)).toList();
+        String text = "aä€\ud83d\ude00".repeat(count);
+        TopologyDescription pushed = description(
+                        node("x".repeat(count), 1).setSourceTopics(names).setSuccessors(names),
+                        node(text, 2).setStores(names),
+                        node("sink", 3).setSinkTopic(text),
+                        node("dynamic", 3))
+                .setGlobalStores(List.of(new TopologyDescriptionGlobalStore()
+                        .setSource(node("s", 1).setSourceTopics(List.of(text)))
+                        .setProcessor(node("p", 2).setStores(names))));
+        parts(pushed).forEach(part -> part.unknownTaggedFields().add(new RawTaggedField(count, new byte[count])));
+        return pushed;
+    }
+
+    private static List<Message> parts(TopologyDescription pushed) {
+        TopologyDescriptionSubtopology subtopology = pushed.subtopologies().get(0);
+        return List.of(
+                pushed,
+                subtopology,
+                subtopology.nodes().get(0),
+                pushed.globalStores().get(0));
     }
 
     private static StreamsGroupTopologyDescription oneSink(String name) {

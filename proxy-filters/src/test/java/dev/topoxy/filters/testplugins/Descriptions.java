@@ -1,8 +1,13 @@
 package dev.topoxy.filters.testplugins;
 
+import dev.topoxy.filters.description.DescriptionCodec;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
@@ -24,5 +29,11 @@ public final class Descriptions {
                                 new Processor(name, Set.of("store"), Set.of("out")),
                                 new Sink("out", Optional.of("topic-out"), Set.of())))),
                 List.of());
+    }
+
+    /** Returns the description as a client decodes it from a describe response. */
+    public static TopologyDescription described(StreamsGroupTopologyDescription description) {
+        ByteBuffer bytes = ByteBuffer.wrap(DescriptionCodec.encode(description));
+        return new TopologyDescription(new ByteBufferAccessor(bytes), ApiKeys.STREAMS_GROUP_DESCRIBE.latestVersion());
     }
 }

@@ -14,6 +14,7 @@ import dev.topoxy.filters.support.ScriptedService;
 import dev.topoxy.filters.support.StreamsGroup;
 import dev.topoxy.filters.support.StubBroker;
 import dev.topoxy.filters.support.TestFilters;
+import dev.topoxy.filters.testplugins.Descriptions;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -55,7 +56,7 @@ class DescribeFilterTest {
         service.stored.put(group.topology(), description);
         DescribedGroup described = describe("g1").get(0);
         assertThat(described.topologyDescriptionStatus()).isEqualTo((byte) 3);
-        assertThat(described.topologyDescription()).isEqualTo(DescriptionCodec.encode(description));
+        assertThat(described.topologyDescription()).isEqualTo(Descriptions.described(description));
         assertThat(described.assignorName()).isNull();
         assertThat(described.groupState()).isEqualTo("Stable");
         assertThat(described.members()).hasSize(1);
@@ -229,7 +230,7 @@ class DescribeFilterTest {
                     .join()
                     .groups()) {
                 if (each.errorCode() == 0) {
-                    assertThat(each.topologyDescription()).isEqualTo(DescriptionCodec.encode(large));
+                    assertThat(each.topologyDescription()).isEqualTo(Descriptions.described(large));
                     left.remove(each.groupId());
                 } else {
                     assertThat(Errors.forCode(each.errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
