@@ -4,8 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.TreeSet;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -41,9 +43,13 @@ public final class Digest {
 
     /** Adds a set of strings, ignoring order and duplicates. */
     public Digest addDistinct(Collection<String> texts) {
-        Collection<String> distinct = texts.size() > 1 ? new TreeSet<>(texts) : texts;
-        add(distinct.size());
-        distinct.forEach(this::add);
+        Collection<String> distinct = texts instanceof Set ? texts : new HashSet<>(texts);
+        String[] sorted = distinct.toArray(String[]::new);
+        Arrays.sort(sorted);
+        add(sorted.length);
+        for (String text : sorted) {
+            add(text);
+        }
         return this;
     }
 
