@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -110,6 +109,44 @@ public final class DescriptionJson {
         return new DescriptionJson(json, maxHeapBytes).description();
     }
 
+    /**
+     * Checks that {@link #read} accepts the description with the same limit.
+     *
+     * @throws DescriptionTooLargeException if the description needs more heap
+     */
+    public static void checkReadable(StreamsGroupTopologyDescription description, long maxHeapBytes)
+            throws DescriptionTooLargeException {
+        long bytes = TopologyNames.allNodes(description)
+                .mapToLong(DescriptionJson::nodeBytes)
+                .sum();
+        for (Subtopology subtopology : description.subtopologies()) {
+            bytes += NODE_BYTES + nameBytes(subtopology.id().length());
+        }
+        if (bytes > maxHeapBytes) {
+            throw new DescriptionTooLargeException(maxHeapBytes);
+        }
+    }
+
+    private static long nodeBytes(Node node) {
+        return NODE_BYTES
+                + nameBytes(node.name().length())
+                + nameBytes(TopologyNames.topicsOf(node))
+                + nameBytes(TopologyNames.storesOf(node))
+                + nameBytes(node.successors());
+    }
+
+    private static long nameBytes(Set<String> names) {
+        long bytes = 0;
+        for (String name : names) {
+            bytes += nameBytes(name.length());
+        }
+        return bytes;
+    }
+
+    private static long nameBytes(int chars) {
+        return NAME_BYTES + (long) Character.BYTES * chars;
+    }
+
     private StreamsGroupTopologyDescription description() throws IOException {
         List<Subtopology> subtopologies = new ArrayList<>();
         List<GlobalStore> globalStores = new ArrayList<>();
@@ -170,16 +207,16 @@ public final class DescriptionJson {
     }
 
     private Set<String> names() throws IOException {
-        Set<String> names = new LinkedHashSet<>();
+        List<String> names = new ArrayList<>();
         array(() -> names.add(text()));
-        return names.isEmpty() ? Set.of() : names;
+        return NameSet.of(names);
     }
 
     private String text() throws IOException {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
             throw new IOException("a string is missing");
         }
-        allocate(NAME_BYTES + (long) Character.BYTES * json.getTextLength());
+        allocate(nameBytes(json.getTextLength()));
         return json.getText();
     }
 

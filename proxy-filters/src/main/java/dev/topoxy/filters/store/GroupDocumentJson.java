@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +66,7 @@ public final class GroupDocumentJson {
 
     /** Returns the document as JSON in UTF-8. */
     public static byte[] write(GroupDocument document) {
-        var bytes = new ByteArrayOutputStream();
+        var bytes = new ByteArrayBuilder();
         try {
             write(document, bytes);
         } catch (IOException e) {

@@ -210,10 +210,10 @@ public abstract class HistoryStore extends TopologyDescriptionStore
             String groupId,
             Uuid topologyDescriptionId,
             StreamsGroupTopologyDescription description) {
+        // Rejects a description that could not be read back, before it replaces a readable one.
+        PackedJson.checkUnpackable(description);
         var version =
                 DescriptionVersion.pushed(requestContext, topologyDescriptionId, description, wallClock.instant());
-        // Rejects a description that could not be read back, before it replaces a readable one.
-        StreamsGroupTopologyDescription unused = version.description();
         StoreMemory.Work work = memory.work(version.bytes() + SummaryIndex.size(groupId));
         return executor.submit(groupId, () -> ready().thenCompose(any -> store(groupId, version, work)))
                 .whenComplete((stored, failure) -> work.close());

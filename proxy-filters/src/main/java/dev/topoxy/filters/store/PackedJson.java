@@ -3,13 +3,13 @@ package dev.topoxy.filters.store;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.description.DescriptionJson;
 import dev.topoxy.filters.description.DescriptionTooLargeException;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -42,6 +42,19 @@ public final class PackedJson {
         return pack(out -> out.write(json));
     }
 
+    /**
+     * Checks that the description can be unpacked after it has been packed.
+     *
+     * @throws TopologyDescriptionTooLargeException if the description takes more heap than the proxy can spare
+     */
+    static void checkUnpackable(StreamsGroupTopologyDescription description) {
+        try {
+            DescriptionJson.checkReadable(description, MAX_UNPACKED_BYTES);
+        } catch (DescriptionTooLargeException e) {
+            throw new TopologyDescriptionTooLargeException(String.valueOf(e.getMessage()));
+        }
+    }
+
     public static PackedJson of(StreamsGroupTopologyDescription description) {
         return written(json -> DescriptionJson.write(description, json));
     }
@@ -56,7 +69,8 @@ public final class PackedJson {
     }
 
     private static PackedJson pack(Output output) {
-        var bytes = new ByteArrayOutputStream();
+        // Unlike ByteArrayOutputStream, this does not copy its content when it grows.
+        var bytes = new ByteArrayBuilder();
         // Speed matters: a store packs thousands of documents when it starts.
         var deflater = new Deflater(Deflater.BEST_SPEED);
         try (var out = new DeflaterOutputStream(bytes, deflater)) {

@@ -2,7 +2,9 @@ package dev.topoxy.filters.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.topoxy.filters.description.DescriptionJson;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.PushedBy;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
@@ -10,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -175,6 +178,19 @@ class GroupDocumentTest {
                 .isInstanceOf(TopologyDescriptionTooLargeException.class)
                 .hasMessageContaining("1000000 bytes of heap")
                 .hasMessageContaining("Raise -Xmx");
+    }
+
+    @Test
+    void a_description_is_accepted_exactly_if_it_can_be_unpacked() {
+        PackedJson packed = PackedJson.of(ALL_KINDS);
+        Set<Boolean> results = new HashSet<>();
+        for (int limit : IntStream.range(0, 5_000).toArray()) {
+            boolean readable = catchThrowable(() -> packed.description(limit)) == null;
+            boolean accepted = catchThrowable(() -> DescriptionJson.checkReadable(ALL_KINDS, limit)) == null;
+            assertThat(accepted).as("limit %d", limit).isEqualTo(readable);
+            results.add(accepted);
+        }
+        assertThat(results).containsExactlyInAnyOrder(true, false);
     }
 
     @Test
