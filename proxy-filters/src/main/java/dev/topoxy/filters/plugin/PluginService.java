@@ -83,6 +83,11 @@ final class PluginService implements TopologyDescriptionService {
     private @Nullable CompletableFuture<Void> replace(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
         Uuid newest = newestIds.of(topology);
+        String digest = DescriptionDigest.of(description);
+        if (!newest.equals(topology.id()) && hasOtherDigest(topology.groupId(), digest)) {
+            // The new id is the same whether or not the stored description is readable, so it is not loaded.
+            return store(context, topology, DescriptionDigest.deriveId(topology.id(), digest), description);
+        }
         var reading = plugin.getTopology(context, topology.groupId(), newest);
         if (reading == null) {
             return null;
@@ -91,7 +96,6 @@ final class PluginService implements TopologyDescriptionService {
         var storedDigest =
                 reading.thenApply(stored -> Optional.ofNullable(stored).map(DescriptionDigest::of));
         return storedDigest.thenCompose(stored -> {
-            String digest = DescriptionDigest.of(description);
             if (stored.equals(Optional.of(digest))) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -99,6 +103,14 @@ final class PluginService implements TopologyDescriptionService {
             Uuid id = first ? newest : DescriptionDigest.deriveId(topology.id(), digest);
             return Objects.requireNonNull(store(context, topology, id, description), "the plugin returned null");
         });
+    }
+
+    /** Returns whether the group's newest description is known to have another digest. */
+    private boolean hasOtherDigest(String groupId, String digest) {
+        return history()
+                .flatMap(history -> history.summary(groupId))
+                .filter(summary -> !summary.digest().equals(digest))
+                .isPresent();
     }
 
     private @Nullable CompletableFuture<Void> store(

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.filters.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.DescriptionDigest;
 import dev.topoxy.filters.store.StoreFullException;
 import dev.topoxy.filters.testplugins.Descriptions;
 import dev.topoxy.filters.testplugins.LogLines;
+import dev.topoxy.filters.testplugins.PushedBy;
 import dev.topoxy.filters.testplugins.TestClient;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.io.IOException;
@@ -436,6 +438,32 @@ class PluginServiceTest {
                 assertThat(line).doesNotContain("\n", "\r", "\u0007", "\u202E").contains("\\n", "\"x\"");
                 assertThat(line.length()).isLessThan(1_000);
             });
+        }
+    }
+
+    @Test
+    void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
+        var member = new PushedBy("m1", 0, VERSION.id());
+        try (var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE)) {
+            service.setTopology(member, VERSION, DESCRIPTION).join();
+            for (String processor : List.of("a", "b", "b", "p")) {
+                StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
+                service.refreshTopology(member, VERSION, description).join();
+
+                assertThat(service.getTopology(member, VERSION).join()).contains(description);
+                assertThat(service.history()
+                                .orElseThrow()
+                                .summary("g")
+                                .orElseThrow()
+                                .id())
+                        .isEqualTo(DescriptionDigest.deriveId(VERSION.id(), DescriptionDigest.of(description)));
+            }
+            assertThat(service.history()
+                            .orElseThrow()
+                            .summary("g")
+                            .orElseThrow()
+                            .versions())
+                    .isEqualTo(4);
         }
     }
 
