@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescription;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -96,8 +97,8 @@ final class DescriptionUpdateFilter
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
         PushHeader push = PushHeader.of(request);
         return checks.checkRequest(push, call)
-                .thenCompose(allowed -> changes.described(
-                        push.groupId(), push.memberId(), DescriptionCodec.decode(request.topologyDescription()), call))
+                .thenCompose(
+                        allowed -> changes.described(push.groupId(), push.memberId(), detachDescription(request), call))
                 .handle((reviewed, failure) -> failure == null
                         ? new StreamsGroupTopologyDescriptionUpdateResponseData()
                         : errorResponse(push, errorOf(failure), failure, call));
@@ -108,13 +109,25 @@ final class DescriptionUpdateFilter
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         return checks.check(push, call)
-                .thenCompose(topology -> store(request, topology, call))
-                .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
+                .thenCompose(topology -> {
+                    // The size is unknown after the description has been detached.
+                    int bytes = push.descriptionBytes().getAsInt();
+                    return store(request, topology, call).thenApply(stored -> bytes);
+                })
+                .handle((bytes, failure) -> failure == null ? accept(push, bytes) : reject(push, failure, call));
+    }
+
+    /** Converts the description and removes it from the request, which stays in the heap until the response is sent. */
+    private static StreamsGroupTopologyDescription detachDescription(
+            StreamsGroupTopologyDescriptionUpdateRequestData request) {
+        TopologyDescription pushed = request.topologyDescription();
+        request.setTopologyDescription(new TopologyDescription());
+        return DescriptionCodec.decode(pushed);
     }
 
     private CompletableFuture<Void> store(
             StreamsGroupTopologyDescriptionUpdateRequestData request, TopologyVersion topology, Call call) {
-        StreamsGroupTopologyDescription description = DescriptionCodec.decode(request.topologyDescription());
+        StreamsGroupTopologyDescription description = detachDescription(request);
         MemberContext context = new MemberContext(call.context(), request.memberId(), topology);
         if (!cluster.groups().isRepetitionDue(topology.groupId())) {
             return cluster.plugin().setTopology(context, topology, description);
@@ -164,10 +177,9 @@ final class DescriptionUpdateFilter
                 .handle((allowed, failure) -> reject(push, failure == null ? tooLarge : failure, call));
     }
 
-    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push) {
+    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push, int descriptionBytes) {
         cluster.groups().pushed(push.groupId(), Optional.empty());
-        cluster.groups()
-                .setDescriptionBytes(push.groupId(), push.descriptionBytes().getAsInt());
+        cluster.groups().setDescriptionBytes(push.groupId(), descriptionBytes);
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
