@@ -105,7 +105,9 @@ public final class SaslObserver {
             }
             return call.<SaslAuthenticateResponseData>sendToBroker(request, call.version())
                     .thenApply(response -> {
-                        if (response.errorCode() == Errors.NONE.code() && endsExchange(response.authBytes())) {
+                        if (response.errorCode() != Errors.NONE.code()) {
+                            claimed = Optional.empty();
+                        } else if (endsExchange(response.authBytes())) {
                             client.authenticated(claimed);
                             rawTokens.end();
                         }

@@ -15,6 +15,9 @@ final class SaslUsername {
 
     private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
+    /** Limits the memory for a name to 1 KiB. A longer name is not truncated, because that could match another user. */
+    private static final int MAX_NAME_CHARS = 512;
+
     /** A string or a punctuation mark. The string may be unterminated, so that no character is scanned repeatedly. */
     private static final Pattern JSON_TOKEN =
             Pattern.compile("\"((?:[^\"\\\\]++|\\\\.){0,1024}+)(\"?)|[{}\\[\\]:,]", Pattern.DOTALL);
@@ -32,7 +35,8 @@ final class SaslUsername {
     private SaslUsername() {}
 
     /**
-     * Returns the claimed user name, or empty if the mechanism does not reveal it (GSSAPI) or the token is malformed.
+     * Returns the claimed user name, or empty if the mechanism does not reveal it (GSSAPI), the token is malformed, or
+     * the name is too long.
      *
      * @param mechanism name of the mechanism in the handshake
      * @param token first token that the client sent in the exchange
@@ -61,7 +65,7 @@ final class SaslUsername {
         if (second < 0) {
             return Optional.empty();
         }
-        return nonEmpty(text.substring(first + 1, second));
+        return validName(text.substring(first + 1, second));
     }
 
     /**
@@ -76,7 +80,7 @@ final class SaslUsername {
                 || DELEGATION_TOKEN.matcher(text).find()) {
             return Optional.empty();
         }
-        return nonEmpty(attributes[2].substring(2).replace("=2C", ",").replace("=3D", "="));
+        return validName(attributes[2].substring(2).replace("=2C", ",").replace("=3D", "="));
     }
 
     /**
@@ -145,7 +149,7 @@ final class SaslUsername {
                 last = unescape(text);
             }
         }
-        return nonEmpty(subject.trim());
+        return validName(subject.trim());
     }
 
     /** Decodes the escape sequences of a JSON string. */
@@ -165,7 +169,7 @@ final class SaslUsername {
         });
     }
 
-    private static Optional<String> nonEmpty(String name) {
-        return name.isEmpty() ? Optional.empty() : Optional.of(name);
+    private static Optional<String> validName(String name) {
+        return name.isEmpty() || name.length() > MAX_NAME_CHARS ? Optional.empty() : Optional.of(name);
     }
 }

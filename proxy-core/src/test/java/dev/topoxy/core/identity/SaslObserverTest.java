@@ -121,6 +121,25 @@ class SaslObserverTest {
     }
 
     @Test
+    void a_user_name_of_more_than_512_characters_is_not_kept() throws Exception {
+        String longest = "a".repeat(512);
+        handshake("PLAIN");
+        authenticate("\0" + longest + "\0secret", "", Errors.NONE);
+        assertThat(principalSeen()).isEqualTo("User:" + longest);
+        handshake("PLAIN");
+        authenticate("\0" + longest + "b\0secret", "", Errors.NONE);
+        assertThat(principalSeen()).isEqualTo("User:ANONYMOUS");
+    }
+
+    @Test
+    void a_rejected_user_name_is_not_kept() throws Exception {
+        handshake("PLAIN");
+        authenticate("\0alice\0guess", "", Errors.SASL_AUTHENTICATION_FAILED);
+        authenticate("\0eve\0secret", "", Errors.NONE);
+        assertThat(principalSeen()).isEqualTo("User:ANONYMOUS");
+    }
+
+    @Test
     void a_scram_login_sets_the_principal_after_the_final_server_message() throws Exception {
         handshake("SCRAM-SHA-256");
         authenticate("n,,n=alice,r=abc", "r=abcdef,s=c2FsdA==,i=4096", Errors.NONE);

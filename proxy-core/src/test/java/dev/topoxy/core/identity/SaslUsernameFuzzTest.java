@@ -23,7 +23,10 @@ class SaslUsernameFuzzTest {
             String text = new String(token, StandardCharsets.UTF_8);
             String[] parts = text.split("\0", -1);
             assertThat(user)
-                    .isEqualTo(parts.length < 3 || parts[1].isEmpty() ? Optional.empty() : Optional.of(parts[1]));
+                    .isEqualTo(
+                            parts.length < 3 || parts[1].isEmpty() || parts[1].length() > 512
+                                    ? Optional.empty()
+                                    : Optional.of(parts[1]));
         }
     }
 }

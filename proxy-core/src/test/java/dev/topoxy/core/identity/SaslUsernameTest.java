@@ -60,6 +60,17 @@ class SaslUsernameTest {
     }
 
     @Test
+    void long_user_names_are_ignored_with_every_mechanism() {
+        String name = "a".repeat(513);
+        assertThat(SaslUsername.claimedBy("PLAIN", bytes("\0" + name + "\0secret")))
+                .isEmpty();
+        assertThat(SaslUsername.claimedBy("SCRAM-SHA-256", bytes("n,,n=" + name + ",r=nonce")))
+                .isEmpty();
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer("{\"sub\":\"" + name + "\"}")))
+                .isEmpty();
+    }
+
+    @Test
     void escape_sequences_in_a_scram_user_name_are_decoded() {
         assertThat(SaslUsername.claimedBy("SCRAM-SHA-512", bytes("n,,n=a=2Cb=3Dc=3D2C,r=nonce")))
                 .contains("a,b=c=2C");
