@@ -2,10 +2,12 @@ package dev.topoxy.app.admin;
 
 import dev.topoxy.core.tls.ServerTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.Mapping;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +70,13 @@ final class TlsMismatchHandler extends ByteToMessageDecoder {
     private static SniHandler handshake(ServerTls tls) {
         Mapping<String, SslContext> byHost = host -> host == null ? tls.context() : tls.context(host);
         // No timeout here, because RequestTimeoutHandler already limits the time.
-        return new SniHandler(byHost, MAX_CLIENT_HELLO_BYTES, 0);
+        return new SniHandler(byHost, MAX_CLIENT_HELLO_BYTES, 0) {
+            @Override
+            protected SslHandler newSslHandler(SslContext context, ByteBufAllocator allocator) {
+                SslHandler handler = ServerTls.newHandler(context, allocator);
+                handler.setHandshakeTimeoutMillis(0);
+                return handler;
+            }
+        };
     }
 }

@@ -201,7 +201,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         @Override
         protected void onLookupComplete(ChannelHandlerContext ctx, @Nullable String host, Future<SslContext> found) {
             if (found.isSuccess()) {
-                SslHandler handler = found.getNow().newHandler(ctx.alloc());
+                SslHandler handler = ServerTls.newHandler(found.getNow(), ctx.alloc());
                 handler.setHandshakeTimeoutMillis(0);
                 ctx.pipeline().replace(this, null, handler);
             }

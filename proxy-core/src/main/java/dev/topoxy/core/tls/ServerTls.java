@@ -1,7 +1,10 @@
 package dev.topoxy.core.tls;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.Principal;
@@ -21,12 +24,11 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  *
  * <pre>{@code
  * ServerTls tls = ServerTls.open("admin: tls", settings, reloader);
- * pipeline.addLast(tls.context().newHandler(channel.alloc()));   // for each new connection
+ * pipeline.addLast(ServerTls.newHandler(tls.context(), channel.alloc()));   // for each new connection
  * }</pre>
  */
 public final class ServerTls implements AutoCloseable {
 
-    private static final int SESSION_CACHE_SIZE = 20_000;
     private static final long SESSION_SECONDS = 3600;
 
     /** A server context and the certificate that it presents. */
@@ -68,7 +70,6 @@ public final class ServerTls implements AutoCloseable {
                 SslContextBuilder builder = SslContextBuilder.forServer(
                                 credentials.key(), credentials.chain().toArray(X509Certificate[]::new))
                         .clientAuth(settings.clientAuth().nettyValue)
-                        .sessionCacheSize(SESSION_CACHE_SIZE)
                         .sessionTimeout(SESSION_SECONDS);
                 contexts.add(new ServerContext(credentials, SslContexts.build(builder, settings.tls(), provider)));
             }
@@ -103,6 +104,13 @@ public final class ServerTls implements AutoCloseable {
                 .findFirst()
                 .map(ServerContext::context)
                 .orElseGet(this::context);
+    }
+
+    /** Creates the handler for a new connection. */
+    public static SslHandler newHandler(SslContext context, ByteBufAllocator allocator) {
+        return context instanceof JdkSslContext
+                ? new JdkSslHandler(context.newEngine(allocator))
+                : context.newHandler(allocator);
     }
 
     /**

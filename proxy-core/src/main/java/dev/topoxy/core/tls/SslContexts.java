@@ -15,6 +15,9 @@ final class SslContexts {
 
     private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
 
+    /** A cached session needs about 1 KB of heap, plus the peer's certificates. */
+    private static final int SESSION_CACHE_SIZE = 256;
+
     static {
         // Renegotiation is expensive and no Kafka client needs it. The JDK reads this property only once.
         if (System.getProperty(REJECT_RENEGOTIATION) == null) {
@@ -36,7 +39,7 @@ final class SslContexts {
 
     /** Builds a context with the protocols, cipher suites and trusted CAs of the settings. */
     static SslContext build(SslContextBuilder builder, TlsSettings settings, SslProvider provider) throws IOException {
-        builder.sslProvider(provider).protocols(settings.protocols());
+        builder.sslProvider(provider).protocols(settings.protocols()).sessionCacheSize(SESSION_CACHE_SIZE);
         if (!settings.cipherSuites().isEmpty()) {
             builder.ciphers(settings.cipherSuites(), IdentityCipherSuiteFilter.INSTANCE);
         }

@@ -160,6 +160,18 @@ class SslContextsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"JDK", "OPENSSL"})
+    void the_session_caches_are_small(String name) throws Exception {
+        SslContext server = ServerTls.load(fixture.server(key, ClientAuthentication.NONE, "DEFAULT"), provider(name))
+                .get(0)
+                .context();
+        SslContext client = BrokerTls.load(fixture.broker(true), provider(name)).context();
+
+        assertThat(server.sessionContext().getSessionCacheSize()).isBetween(1, 256);
+        assertThat(client.sessionContext().getSessionCacheSize()).isBetween(1, 256);
+    }
+
     @Test
     void the_certificate_is_selected_by_sni_host_name() throws Exception {
         TestCa.Issued other = fixture.ca.issue("CN=other", "*.other.example");
