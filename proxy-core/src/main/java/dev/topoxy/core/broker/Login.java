@@ -1,10 +1,11 @@
 package dev.topoxy.core.broker;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,21 +188,27 @@ public final class Login implements AutoCloseable {
          * there.
          */
         private <T> CompletableFuture<T> onBlocking(BlockingTask<T> work) {
-            return CompletableFuture.supplyAsync(
-                            () -> {
-                                try {
-                                    if (!broker.channel().isActive()) {
-                                        // The login has timed out, and other logins are waiting for this thread.
-                                        throw new ClosedChannelException();
-                                    }
-                                    return work.run();
-                                } catch (IOException e) {
-                                    throw new UncheckedIOException(
-                                            "the proxy's part of the login failed: " + e.getMessage(), e);
-                                }
-                            },
-                            blocking)
-                    .whenCompleteAsync((value, failure) -> {}, broker.channel().eventLoop());
+            CompletableFuture<T> result = new CompletableFuture<>();
+            Runnable task = () -> {
+                try {
+                    result.complete(work.run());
+                } catch (IOException e) {
+                    result.completeExceptionally(
+                            new UncheckedIOException("the proxy's part of the login failed: " + e.getMessage(), e));
+                } catch (RuntimeException | LinkageError e) {
+                    result.completeExceptionally(e);
+                }
+            };
+            // If all threads hang, the queue would otherwise keep every closed connection in memory.
+            ChannelFutureListener abandon = closed -> {
+                blocking.remove(task);
+                result.completeExceptionally(new UpstreamException("the connection was closed", null));
+            };
+            Channel channel = broker.channel();
+            blocking.execute(task);
+            channel.closeFuture().addListener(abandon);
+            return result.whenCompleteAsync(
+                    (value, failure) -> channel.closeFuture().removeListener(abandon), channel.eventLoop());
         }
     }
 
