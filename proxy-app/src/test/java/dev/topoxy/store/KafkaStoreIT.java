@@ -121,6 +121,27 @@ class KafkaStoreIT {
     }
 
     @Test
+    void a_description_above_the_message_size_of_the_topic_leaves_the_history_unchanged() throws Exception {
+        create("store-kept", Map.of("cleanup.policy", "compact", "max.message.bytes", "20000"));
+        List<String> history;
+        try (StoreUnderTest store = open("store-kept")) {
+            store.push("g", FIRST, description("p", 3));
+            store.push("g", SECOND, description("q", 3));
+            history = store.history("g");
+            assertThat(history).hasSize(2);
+
+            assertThatThrownBy(() -> store.push("g", new Uuid(3, 3), description("r", 500)))
+                    .hasCauseInstanceOf(TopologyDescriptionTooLargeException.class);
+            assertThat(store.history("g")).isEqualTo(history);
+            assertThat(store.get("g", SECOND)).contains(description("q", 3));
+        }
+        try (StoreUnderTest restarted = open("store-kept")) {
+            assertThat(restarted.get("g", SECOND)).contains(description("q", 3));
+            assertThat(restarted.history("g")).isEqualTo(history);
+        }
+    }
+
+    @Test
     void concurrent_descriptions_are_in_the_history_of_all_proxies() throws Exception {
         int groups = 20;
         try (StoreUnderTest one = open("store-at-once");

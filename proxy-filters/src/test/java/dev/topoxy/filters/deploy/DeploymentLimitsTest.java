@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.testplugins.LogLines;
 import java.time.Duration;
 import java.util.Collections;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -22,6 +23,20 @@ class DeploymentLimitsTest extends DeploymentFixture {
 
         assertThat(beat("new").errorMessage()).contains("shop-returns-changelog (could not be checked)");
         assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS)).isEmpty();
+    }
+
+    @Test
+    void the_limit_for_offsets_applies_to_all_topics_together() {
+        coordinator.topics.put("shop-s0-changelog", 2_000);
+        coordinator.topics.put("shop-s1-changelog", 2_000);
+        coordinator.topics.put("shop-s2-changelog", 2_000);
+        join(OLD, "old");
+        join(OLD.withMoreStores(3), "new");
+
+        assertThat(coordinator.broker.received(ApiKeys.LIST_OFFSETS))
+                .isNotEmpty()
+                .allSatisfy(request -> assertThat(((ListOffsetsRequestData) request.body()).topics())
+                        .hasSize(2));
     }
 
     @Test
