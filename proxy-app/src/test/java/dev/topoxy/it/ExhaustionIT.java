@@ -3,11 +3,14 @@ package dev.topoxy.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.ChildJvm;
+import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
+import dev.topoxy.testkit.RecordingPluginProxy;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
@@ -37,12 +40,7 @@ class ExhaustionIT {
     private final int port = FreePorts.consecutive(ProxyProcess.PORTS);
     private final String listen = "127.0.0.1:" + port;
 
-    private ChildJvm start(String name, String shellCommand, String jvmOptions) throws IOException {
-        return start(name, shellCommand, jvmOptions, "--bootstrap-servers", cluster.bootstrap(), "--listen", listen);
-    }
-
-    private static ChildJvm start(String name, String shellCommand, String jvmOptions, String... arguments)
-            throws IOException {
+    private static ChildJvm start(String name, String shellCommand, String... arguments) throws IOException {
         Path program = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "bin", "topoxy");
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
@@ -50,7 +48,7 @@ class ExhaustionIT {
                 new ArrayList<>(List.of("/bin/sh", "-c", shellCommand + " exec \"$@\"", "sh", program.toString()));
         line.addAll(List.of(arguments));
         return ChildJvm.startScript(
-                name, line, Map.of("JAVA_HOME", System.getProperty("java.home"), "TOPOXY_JVM_OPTS", jvmOptions), log);
+                name, line, Map.of("JAVA_HOME", System.getProperty("java.home"), "TOPOXY_JVM_OPTS", OPTIONS), log);
     }
 
     private void awaitServing() {
@@ -69,7 +67,8 @@ class ExhaustionIT {
     @Test
     void the_proxy_recovers_from_a_lack_of_file_descriptors_and_logs_a_suggested_fix() throws Exception {
         List<Socket> silent = new ArrayList<>();
-        try (ChildJvm proxy = start("no-descriptors", "ulimit -n 250;", OPTIONS)) {
+        try (ChildJvm proxy = start(
+                "no-descriptors", "ulimit -n 250;", "--bootstrap-servers", cluster.bootstrap(), "--listen", listen)) {
             awaitServing();
             // The kernel accepts some connections beyond the limit of the process.
             for (int i = 0; i < 300; i++) {
@@ -105,7 +104,7 @@ class ExhaustionIT {
                         listen: 127.0.0.1:%d
                     """.formatted(
                             cluster.bootstrap(), listen, stuck.getLocalPort(), stuckPort));
-            try (ChildJvm proxy = start("stuck-broker", "ulimit -n 400;", OPTIONS, "--config", config.toString())) {
+            try (ChildJvm proxy = start("stuck-broker", "ulimit -n 400;", "--config", config.toString())) {
                 awaitServing();
                 byte[] request = RawClient.frame(new ApiVersionsRequestData(), (short) 3, 1, "waits");
                 for (int i = 0; i < 300; i++) {
@@ -127,24 +126,14 @@ class ExhaustionIT {
 
     @Test
     void the_process_exits_with_a_message_and_code_3_if_it_runs_out_of_heap() throws Exception {
-        List<RawClient> clients = new ArrayList<>();
-        try (ChildJvm proxy = start("no-heap", "", "-XX:+UseSerialGC -Xmx5m -Xshare:auto")) {
-            awaitServing();
-            try {
-                while (clients.size() < 5000) {
-                    RawClient client = RawClient.connect(listen);
-                    clients.add(client);
-                    client.apiVersions(API_VERSIONS);
-                }
-            } catch (IOException e) {
-                // The process has exited, as expected.
-            }
-            assertThat(proxy.exitCode(60)).isEqualTo(3);
-            assertThat(lines(proxy)).last().asString().contains("Terminating due to java.lang.OutOfMemoryError");
-        } finally {
-            for (RawClient client : clients) {
-                client.close();
-            }
+        try (RecordingPluginProxy proxy = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of());
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            Coordinators.awaitReady(cluster);
+            client.send(RawMember.of(client, "huge-group", "member").joinRequest("source"), 1);
+
+            ChildJvm process = proxy.process().jvm();
+            assertThat(process.exitCode(60)).isEqualTo(3);
+            assertThat(lines(process)).last().asString().contains("Terminating due to java.lang.OutOfMemoryError");
         }
     }
 }

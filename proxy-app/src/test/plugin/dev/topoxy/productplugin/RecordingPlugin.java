@@ -16,7 +16,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * A plugin for the interface of the proxy. It keeps descriptions in memory and writes a line to the file {@code
- * record.file} for each call. If the id of a group starts with {@code slow-}, setTopology blocks for five seconds.
+ * record.file} for each call. If the id of a group starts with {@code slow-}, setTopology blocks for five seconds. If it
+ * starts with {@code huge-}, requiresTopologyPush allocates a gigabyte.
  */
 public final class RecordingPlugin implements StreamsGroupTopologyDescriptionPlugin {
 
@@ -39,6 +40,9 @@ public final class RecordingPlugin implements StreamsGroupTopologyDescriptionPlu
     @Override
     public boolean requiresTopologyPush(AuthorizableRequestContext context, String group, Uuid id) {
         write("requires", context, group, id);
+        if (group.startsWith("huge-")) {
+            write("allocated " + new byte[1 << 30].length);
+        }
         return !stored.containsKey(new Key(group, id));
     }
 

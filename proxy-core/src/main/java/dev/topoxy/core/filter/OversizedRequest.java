@@ -9,4 +9,8 @@ import java.nio.ByteBuffer;
  * @param bodyBytes the size of the complete body
  * @param frameBytes the size of the complete frame, without the size field
  */
-public record OversizedRequest(ByteBuffer bodyStart, int bodyBytes, int frameBytes) {}
+public record OversizedRequest(ByteBuffer bodyStart, int bodyBytes, int frameBytes) {
+
+    /** The maximum size of the beginning, including the header. Enough for three strings of the maximum length. */
+    public static final int MAX_START_BYTES = 100_000;
+}

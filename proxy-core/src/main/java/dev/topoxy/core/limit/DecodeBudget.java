@@ -88,6 +88,14 @@ public final class DecodeBudget {
     }
 
     /**
+     * Returns the heap for the beginning of an oversized request: a copy of its bytes, and the strings that a filter
+     * reads from it. Any client may use this much.
+     */
+    public long costOfBeginning(int bytes) {
+        return Math.min(limited(), (long) (Byte.BYTES + Character.BYTES) * bytes);
+    }
+
+    /**
      * Returns whether a request of this cost can ever be decoded.
      *
      * @param clientAccepted whether the broker has accepted the client

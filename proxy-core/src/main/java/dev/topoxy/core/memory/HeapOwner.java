@@ -1,10 +1,13 @@
 package dev.topoxy.core.memory;
 
 /**
- * The owners of heap shares. Together, the shares leave room for the program, the bookkeeping of its buffers, and
- * garbage. With {@code -Xmx64m}, the old generation has 42 MiB. The idle program uses 6 MiB of that.
+ * The owners of heap shares. Together, the shares leave room for the program, which needs up to 12 MiB with all
+ * features in use.
  */
 public enum HeapOwner {
+    /** Client connections with their broker connections, filters and pending requests. */
+    CONNECTIONS("connections", 20, "New connections are closed, or replace those of clients that have not logged in"),
+
     /** Decoded requests to which a filter has not yet responded. The layout of a drawing borrows from it. */
     REQUESTS("requests", 16, "Requests wait for free memory"),
 

@@ -7,6 +7,7 @@ import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.handshake.ClientHandshaker;
 import dev.topoxy.core.identity.ClientInfo;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.ConnectionQuota;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -39,6 +40,7 @@ final class ClusterProxy {
     private final ClusterSettings cluster;
     private final ClientHandshaker handshaker;
     private final ConnectionQuota.ClusterQuota clusterQuota;
+    private final ConnectionMemory memory;
     private final ClusterResources resources;
     private final Set<Channel> handshaking = ConcurrentHashMap.newKeySet();
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
@@ -51,11 +53,13 @@ final class ClusterProxy {
     ClusterProxy(
             ClusterSettings cluster,
             ConnectionQuota.ClusterQuota clusterQuota,
+            ConnectionMemory memory,
             ClientHandshaker handshaker,
             SessionSettings sessionSettings,
             ClusterResources resources) {
         this.cluster = cluster;
         this.clusterQuota = clusterQuota;
+        this.memory = memory;
         this.handshaker = handshaker;
         this.sessionSettings = sessionSettings;
         this.resources = resources;
@@ -137,10 +141,16 @@ final class ClusterProxy {
         if (!admit(client, clusterQuota.tryAcquire())) {
             return;
         }
+        Optional<ConnectionMemory.Lease> lease = memory.tryAcquire(resources.bytesPerConnection(), client::close);
         client.closeFuture().addListener(closed -> {
             clusterQuota.release();
+            lease.ifPresent(ConnectionMemory.Lease::release);
             handshaking.remove(client);
         });
+        if (lease.isEmpty()) {
+            reject(client);
+            return;
+        }
         handshaking.add(client);
         if (closing != null) {
             client.close();
@@ -148,7 +158,7 @@ final class ClusterProxy {
         }
         handshaker.start(client, port, address -> tryAdmit(client, address), info -> {
             handshaking.remove(client);
-            open(client, info);
+            open(client, info, lease.get());
         });
     }
 
@@ -167,8 +177,7 @@ final class ClusterProxy {
     private boolean admit(Channel client, Optional<ConnectionQuota.Violation> violation) {
         violation.ifPresent(reached -> {
             SocketAddress address = client.remoteAddress();
-            client.close();
-            sessionSettings.listener().connectionRejected(CloseReason.Kind.TOO_MANY_CONNECTIONS);
+            reject(client);
             warnings.warn(
                     cluster.name() + reached.setting(),
                     "Cluster {}: rejected a connection from {} because {} of {} is reached",
@@ -180,9 +189,14 @@ final class ClusterProxy {
         return violation.isEmpty();
     }
 
-    private void open(Channel client, ClientInfo info) {
+    private void reject(Channel client) {
+        client.close();
+        sessionSettings.listener().connectionRejected(CloseReason.Kind.TOO_MANY_CONNECTIONS);
+    }
+
+    private void open(Channel client, ClientInfo info, ConnectionMemory.Lease lease) {
         ConnectionId id = new ConnectionId(Long.toString(nextSession.incrementAndGet(), Character.MAX_RADIX));
-        Session session = Session.open(id, client, info, sessionSettings, sessions::remove);
+        Session session = Session.open(id, client, info, sessionSettings, lease, sessions::remove);
         sessions.add(session);
         CloseReason reason = closing;
         if (!client.isOpen()) {

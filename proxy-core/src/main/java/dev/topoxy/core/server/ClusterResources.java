@@ -3,6 +3,7 @@ package dev.topoxy.core.server;
 import dev.topoxy.core.broker.HostResolver;
 import dev.topoxy.core.broker.Login;
 import dev.topoxy.core.broker.UpstreamException;
+import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.tls.BrokerTls;
 import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsFileException;
@@ -51,6 +52,13 @@ final class ClusterResources implements AutoCloseable {
             opened.close();
             throw e;
         }
+    }
+
+    /** Returns the heap that a client connection and its broker connection need together. */
+    int bytesPerConnection() {
+        return ConnectionMemory.BYTES_PER_CONNECTION
+                + (clientTls == null ? 0 : clientTls.bytesPerConnection())
+                + (brokerTls == null ? 0 : brokerTls.bytesPerConnection());
     }
 
     HostResolver resolver() {

@@ -1,5 +1,8 @@
 package dev.topoxy.core.server;
 
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.BrokerHandshake;
@@ -43,6 +46,7 @@ public final class ProxyServer implements AutoCloseable {
     private final ServerBootstrap listeners;
     private final Bootstrap brokerConnections;
     private final ConnectionQuota quota;
+    private final ConnectionMemory connectionMemory = new ConnectionMemory(HeapShare.of(HeapOwner.CONNECTIONS));
     private final AggregationBudget aggregationBudget;
     private final DirectMemory directMemory =
             new DirectMemory(PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
@@ -184,6 +188,7 @@ public final class ProxyServer implements AutoCloseable {
         ClusterProxy created = new ClusterProxy(
                 cluster,
                 quota.clusterQuota(cluster.maxConnections()),
+                connectionMemory,
                 clientHandshaker,
                 new SessionSettings(
                         cluster.name(),

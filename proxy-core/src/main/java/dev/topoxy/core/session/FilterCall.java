@@ -77,7 +77,7 @@ final class FilterCall implements Call {
     <Q extends ApiMessage, R extends ApiMessage> CompletableFuture<R> handleOversized(
             Filter<Q, R> filter, ByteBuf body, int frameBytes) {
         int headerBytes = body.readerIndex() - Integer.BYTES;
-        ByteBuffer start = ByteBuffer.allocate(body.readableBytes());
+        ByteBuffer start = ByteBuffer.allocate(Math.min(body.readableBytes(), OversizedRequest.MAX_START_BYTES));
         body.readBytes(start);
         start.flip();
         OversizedRequest beginning =

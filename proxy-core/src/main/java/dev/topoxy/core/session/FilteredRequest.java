@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
@@ -31,7 +32,10 @@ final class FilteredRequest extends PendingRequest {
     private final Filter<?, ?> filter;
     private final ByteBuf frame;
     private final int frameBytes;
-    private final boolean oversized;
+
+    /** Whether the filter receives only the beginning of the request. */
+    private boolean oversized;
+
     private DecodeBudget.@Nullable Reservation reservation;
 
     /**
@@ -74,7 +78,8 @@ final class FilteredRequest extends PendingRequest {
                 ? ApiVersionRange.supported(ApiKeys.API_VERSIONS).contains(version)
                 : filter.accepts(version, connection.supportedApis());
         if (accepted) {
-            int keep = Math.min(frameBytes, Math.min(filter.maxRequestBytes(), MAX_BYTES));
+            int max = Math.min(filter.maxRequestBytes(), MAX_BYTES);
+            int keep = frameBytes <= max ? frameBytes : Math.min(max, OversizedRequest.MAX_START_BYTES);
             return new FrameAggregator(
                     relay.client.alloc(),
                     Integer.BYTES + keep,
@@ -109,7 +114,7 @@ final class FilteredRequest extends PendingRequest {
     private void start() {
         relay.expect(this);
         connection.requestStarted();
-        long cost = oversized ? 0 : DecodeBudget.cost(frame);
+        long cost = oversized ? costOfBeginning() : DecodeBudget.cost(frame);
         DecodeBudget budget = DecodeBudget.ofJvm();
         if (budget.canHold(cost, relay.broker.hasAcceptedClient()) || !budget.canHold(cost, true)) {
             reserveHeap(cost);
@@ -121,23 +126,28 @@ final class FilteredRequest extends PendingRequest {
         }
     }
 
+    private long costOfBeginning() {
+        return DecodeBudget.ofJvm().costOfBeginning(Math.min(frameBytes, OversizedRequest.MAX_START_BYTES));
+    }
+
     private void reserveHeap(long cost) {
         boolean accepted = relay.broker.hasAcceptedClient();
         if (!DecodeBudget.ofJvm().canHold(cost, accepted)) {
             relay.settings.listener().decodingRejected();
-            handle(true, connection.decodeAccount().reserve(0, true));
+            oversized = true;
+            reserveHeap(costOfBeginning());
             return;
         }
         DecodeBudget.Reservation reserved = connection.decodeAccount().reserve(cost, accepted);
         if (reserved.granted().isDone()) {
-            handle(oversized, reserved);
+            handle(reserved);
             return;
         }
         relay.settings.listener().decodingDelayed();
         reservation = reserved;
         await();
         var unused =
-                reserved.granted().thenRunAsync(() -> resume(() -> handle(oversized, reserved)), session.eventLoop());
+                reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
     }
 
     private void await() {
@@ -169,14 +179,14 @@ final class FilteredRequest extends PendingRequest {
         }
     }
 
-    private void handle(boolean onlyBeginning, DecodeBudget.Reservation heap) {
+    private void handle(DecodeBudget.Reservation heap) {
         long start = System.nanoTime();
         FilterCall call;
         CompletableFuture<? extends ApiMessage> result;
         try {
             frame.skipBytes(Integer.BYTES);
             call = new FilterCall(relay, connection, Messages.readRequestHeader(filter.apiKey(), frame));
-            result = onlyBeginning ? call.handleOversized(filter, frame, frameBytes) : call.handle(filter, frame);
+            result = oversized ? call.handleOversized(filter, frame, frameBytes) : call.handle(filter, frame);
         } catch (RuntimeException e) {
             heap.release();
             markWithoutResponse();

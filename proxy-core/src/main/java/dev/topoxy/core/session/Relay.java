@@ -82,8 +82,8 @@ final class Relay {
     void start() {
         // A failed write must not close the channel before its remaining responses are read.
         broker.channel().config().setAutoClose(false);
-        broker.channel().pipeline().addLast(new BrokerHandler());
-        client.pipeline().addLast(requests.decoder, new ClientHandler());
+        broker.channel().pipeline().addLast(new WriteCoalescer(), new BrokerHandler());
+        client.pipeline().addLast(new WriteCoalescer(), requests.decoder, new ClientHandler());
         brokerFlow.open();
         requests.flow.open();
         reauthentication.schedule();
@@ -381,6 +381,9 @@ final class Relay {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
+            if (broker.hasAcceptedClient()) {
+                session.memory().clientAccepted();
+            }
             responsesSent();
             readComplete();
         }

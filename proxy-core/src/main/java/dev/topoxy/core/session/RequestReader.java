@@ -28,6 +28,7 @@ final class RequestReader implements FrameAggregator.MemoryListener {
     private final SessionSettings settings;
     private final AggregationBudget.Share aggregation;
     private final StalledRequestTimeout stallTimeout;
+    private final InFlightLimit inFlightLimit;
     private int aggregatedBytes;
     private int holds;
     private boolean tooManyPending;
@@ -39,6 +40,7 @@ final class RequestReader implements FrameAggregator.MemoryListener {
         settings = session.settings();
         flow = new FlowControl(client, Side.CLIENT, settings.listener());
         decoder = FrameDecoder.forRequests(settings.limits().maxRequestBytes(), router);
+        inFlightLimit = new InFlightLimit(settings.limits().maxInFlightRequests(), session.memory());
         aggregation =
                 settings.aggregationBudget().share(() -> client.eventLoop().execute(this::aggregationResumed));
         stallTimeout = new StalledRequestTimeout(
@@ -69,24 +71,26 @@ final class RequestReader implements FrameAggregator.MemoryListener {
 
     /** Pauses reading if too many requests are pending. Called after a request has been added to the response queue. */
     void requestAdded(int pending) {
-        int max = settings.limits().maxInFlightRequests();
-        if (!tooManyPending && pending >= max) {
+        if (!tooManyPending && pending >= inFlightLimit.current() && !inFlightLimit.tryRaise()) {
             tooManyPending = true;
             decoder.pause();
             log.warn(
-                    settings.clusterName(),
-                    "Connection {}: {} has {} pending requests, the maximum of"
-                            + " limits.max.in.flight.requests.per.connection. Reading from the client pauses until half"
-                            + " of the responses have been sent.",
+                    settings.clusterName() + inFlightLimit.isAtMax(),
+                    "Connection {}: {} has {} pending requests. Reading from the client pauses until half of the"
+                            + " responses have been sent. To allow more, raise {}.",
                     session.id(),
                     session.clientInfo().address(),
-                    max);
+                    pending,
+                    inFlightLimit.isAtMax() ? "limits.max.in.flight.requests.per.connection" : "-Xmx");
         }
     }
 
     /** Resumes reading when enough requests have been completed. Called after responses may have been sent. */
     void responsesSent(int pending) {
-        if (tooManyPending && pending <= settings.limits().maxInFlightRequests() / 2) {
+        if (pending == 0) {
+            inFlightLimit.reset();
+        }
+        if (tooManyPending && pending <= inFlightLimit.current() / 2) {
             tooManyPending = false;
             tryResume();
         }

@@ -6,6 +6,7 @@ import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.identity.ClientInfo;
+import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.log.RateLimitedLog;
 import io.netty.channel.Channel;
@@ -46,6 +47,10 @@ public final class Session {
     private static final Set<CloseReason.Kind> ABORTS = EnumSet.of(
             CloseReason.Kind.CLIENT_IO_ERROR, CloseReason.Kind.CLIENT_VANISHED, CloseReason.Kind.OUT_OF_MEMORY);
 
+    private static final CloseReason EVICTED = new CloseReason(
+            CloseReason.Kind.TOO_MANY_CONNECTIONS,
+            "a new connection needed its memory, and the broker had not accepted the client yet");
+
     private sealed interface Phase {
         record Silent() implements Phase {}
 
@@ -64,6 +69,7 @@ public final class Session {
     private final Channel client;
     private final ClientInfo clientInfo;
     private final SessionSettings settings;
+    private final ConnectionMemory.Lease memory;
     private final ProgressTimeout idleTimeout;
     private final ProgressTimeout closeTimeout;
     private Phase phase = new Phase.Silent();
@@ -76,11 +82,17 @@ public final class Session {
     /** Whether the server limits the time until the session ends. Otherwise, {@link #closeTimeout} does. */
     private boolean draining;
 
-    private Session(ConnectionId id, Channel client, ClientInfo clientInfo, SessionSettings settings) {
+    private Session(
+            ConnectionId id,
+            Channel client,
+            ClientInfo clientInfo,
+            SessionSettings settings,
+            ConnectionMemory.Lease memory) {
         this.id = id;
         this.client = client;
         this.clientInfo = clientInfo;
         this.settings = settings;
+        this.memory = memory;
         idleTimeout = new ProgressTimeout(client.eventLoop(), settings.limits().maxIdle());
         closeTimeout = new ProgressTimeout(client.eventLoop(), settings.limits().requestStallTimeout());
     }
@@ -90,6 +102,7 @@ public final class Session {
      * when the client sends its first bytes. A port check therefore causes no broker connection.
      *
      * @param clientInfo the client and the endpoint that it connected to
+     * @param memory the heap of the connection; the caller releases it
      * @param onClosed the callback that runs once, when the client's connection is closed
      */
     public static Session open(
@@ -97,8 +110,9 @@ public final class Session {
             Channel client,
             ClientInfo clientInfo,
             SessionSettings settings,
+            ConnectionMemory.Lease memory,
             Consumer<Session> onClosed) {
-        Session session = new Session(id, client, clientInfo, settings);
+        Session session = new Session(id, client, clientInfo, settings, memory);
         session.start();
         client.closeFuture().addListener(closed -> {
             session.abort(new CloseReason(CloseReason.Kind.CLIENT_CLOSED, "the client closed the connection"));
@@ -110,6 +124,7 @@ public final class Session {
     private void start() {
         log.debug("Connection {}: accepted from {} at {}", id, clientInfo.address(), clientInfo.endpoint());
         settings.listener().connectionOpened();
+        memory.onEviction(() -> eventLoop().execute(() -> abort(EVICTED)));
         client.pipeline().addLast(new EarlyInputBuffer(this));
         idleTimeout.start(() -> reads, this::closeIfIdle);
         limitFirstRequest();
@@ -339,6 +354,10 @@ public final class Session {
 
     SessionSettings settings() {
         return settings;
+    }
+
+    ConnectionMemory.Lease memory() {
+        return memory;
     }
 
     ClientInfo clientInfo() {

@@ -13,6 +13,12 @@ final class UnsentData {
         return unsent == null ? 0 : unsent.totalPendingWriteBytes();
     }
 
+    /** Returns the number of buffers that were flushed, but did not fit into the socket. */
+    static int buffers(Channel channel) {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        return unsent == null ? 0 : unsent.size();
+    }
+
     /**
      * Closes a channel and drops its unsent data. {@link Channel#close()} does not always do that: the TLS handler then
      * waits up to three seconds for a slow peer, and the data uses memory until then.

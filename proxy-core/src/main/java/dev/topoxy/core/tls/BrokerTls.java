@@ -72,6 +72,11 @@ public final class BrokerTls implements AutoCloseable {
         reloader.unwatch(client);
     }
 
+    /** Returns the heap that TLS adds to a connection. */
+    public int bytesPerConnection() {
+        return SslContexts.bytesPerConnection(client.current().context);
+    }
+
     /** Creates the handler for a new connection. */
     public SslHandler newHandler(ByteBufAllocator allocator, String host, int port, Duration handshakeTimeout) {
         SslHandler handler = client.current().context.newHandler(allocator, host, port);

@@ -97,6 +97,11 @@ public final class ServerTls implements AutoCloseable {
         return contexts.current().get(0).context;
     }
 
+    /** Returns the heap that TLS adds to a connection. */
+    public int bytesPerConnection() {
+        return SslContexts.bytesPerConnection(context());
+    }
+
     /** Returns the context whose certificate matches an SNI host name, or the default context. */
     public SslContext context(String host) {
         return contexts.current().stream()

@@ -2,6 +2,7 @@ package dev.topoxy.core.tls;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -14,6 +15,9 @@ import java.security.cert.X509Certificate;
 final class SslContexts {
 
     private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
+
+    private static final int OPENSSL_ENGINE_BYTES = 2 * 1024;
+    private static final int JDK_ENGINE_BYTES = 48 * 1024;
 
     /** A cached session needs about 1 KB of heap, plus the peer's certificates. */
     private static final int SESSION_CACHE_SIZE = 256;
@@ -35,6 +39,11 @@ final class SslContexts {
         boolean choosesTls13Suites =
                 !settings.cipherSuites().isEmpty() && settings.protocols().contains("TLSv1.3");
         return OpenSsl.isAvailable() && !choosesTls13Suites ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
+
+    /** Returns the heap that an engine needs. Unlike OpenSSL, the JDK keeps keys and handshake messages on the heap. */
+    static int bytesPerConnection(SslContext context) {
+        return context instanceof JdkSslContext ? JDK_ENGINE_BYTES : OPENSSL_ENGINE_BYTES;
     }
 
     /** Builds a context with the protocols, cipher suites and trusted CAs of the settings. */

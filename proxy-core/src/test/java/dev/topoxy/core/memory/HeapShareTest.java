@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
-    private static final long DEFAULT_HEAP = 64L << 20;
 
-    /** Size of the old generation with the default heap, minus the memory that an idle proxy uses. */
-    private static final long AVAILABLE_HEAP = 36L << 20;
+    /** The usable part of {@code -Xmx64m}. One survivor space is always empty. */
+    private static final long DEFAULT_HEAP = 62L << 20;
+
+    /** The memory that a proxy without clients uses after it has served metrics and a drawing. */
+    private static final long PROGRAM = 12L << 20;
 
     @Test
     void all_shares_together_fit_the_default_heap() {
@@ -16,7 +18,7 @@ class HeapShareTest {
                 .mapToLong(HeapShare::capacity)
                 .sum();
 
-        assertThat(sum).isLessThan(AVAILABLE_HEAP);
+        assertThat(sum + PROGRAM).isLessThan(DEFAULT_HEAP);
     }
 
     @Test

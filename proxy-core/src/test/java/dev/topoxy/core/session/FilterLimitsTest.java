@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DirectMemory;
 import dev.topoxy.core.memory.HeapOwner;
@@ -20,6 +21,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -105,6 +107,32 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
             client.send(large, opaque(2));
             assertThat(errorOf(client.read())).isEqualTo(Errors.INVALID_REQUEST.code());
             assertThat(Frames.correlationId(client.read())).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void the_beginning_of_an_oversized_request_is_short_and_counts_against_the_heap_share() throws Exception {
+        HeapShare share = HeapShare.of(HeapOwner.REQUESTS);
+        CompletableFuture<OversizedRequest> received = new CompletableFuture<>();
+        TestFilter<HeartbeatRequestData, HeartbeatResponseData> limited = slow().limited(1_000_000, (request, call) -> {
+            received.complete(request);
+            return slowResponse;
+        });
+        byte[] large = Arrays.copyOf(heartbeat(1), 2_000_000);
+        ByteBuffer.wrap(large).putInt(large.length - Integer.BYTES);
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
+                TestProxy proxy = TestProxy.of(broker, limited);
+                Wire client = proxy.connect()) {
+            long before = share.used();
+            client.send(large);
+
+            int kept = received.join().bodyStart().capacity();
+            assertThat(kept).isBetween(2 * (int) Short.MAX_VALUE, OversizedRequest.MAX_START_BYTES);
+            assertThat(share.used() - before).isGreaterThan(kept);
+
+            slowResponse.complete(new HeartbeatResponseData());
+            client.read();
+            assertThat(share.used()).isEqualTo(before);
         }
     }
 
