@@ -3,6 +3,7 @@ package dev.topoxy.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.Coordinators;
+import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
@@ -10,6 +11,9 @@ import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +38,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Sends requests that use as much heap as possible to a proxy with the default heap of 64 MB. */
+/** Sends requests that use as much heap as possible to a proxy with the default heap of 64 MB and no throttling. */
 @Tag("long")
 class HeapLimitsIT {
 
@@ -46,10 +51,16 @@ class HeapLimitsIT {
     private static ProxyProcess proxy;
 
     @BeforeAll
-    static void start() {
+    static void start(@TempDir Path directory) throws IOException {
         cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
-        proxy = ProxyProcess.inFrontOf(
-                cluster.bootstrap(), Workspace.target("logs").resolve("heap-limits-proxy.log"));
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
+                limits: {gc.pause.ms.per.minute: 0}
+                clusters:
+                  - bootstrap.servers: %s
+                    listen: %s
+                """.formatted(cluster.bootstrap(), listen));
+        proxy = ProxyProcess.withConfig(config, listen, Workspace.target("logs").resolve("heap-limits-proxy.log"));
     }
 
     @AfterAll

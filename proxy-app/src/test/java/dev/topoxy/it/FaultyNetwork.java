@@ -45,8 +45,8 @@ final class FaultyNetwork implements AutoCloseable {
     private static final int MAX_REQUEST_BYTES = 100 << 20;
     private static final TcpTimeouts TCP =
             new TcpTimeouts(Duration.ofMinutes(1), Duration.ofSeconds(10), 3, Duration.ZERO, Duration.ofMinutes(1));
-    private static final ClientLimits LIMITS =
-            new ClientLimits(MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
+    private static final ClientLimits LIMITS = new ClientLimits(
+            MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
 
     /** The class of scheduled tasks in event loops. */
     private static final String TIMER = "io.netty.util.concurrent.ScheduledFutureTask";

@@ -42,7 +42,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private static final TcpTimeouts TCP =
             new TcpTimeouts(Duration.ofMinutes(1), Duration.ofSeconds(10), 3, Duration.ZERO, Duration.ofMinutes(1));
     private static final ClientLimits LIMITS =
-            new ClientLimits(100 << 20, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
+            new ClientLimits(100 << 20, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
 
     private final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(ProxyProcess.PORTS));
     private final TlsReloader tls = new TlsReloader();

@@ -53,8 +53,8 @@ final class ProxySection {
             "max.connections",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
             "0",
-            "Maximum number of open client connections. `0` means no limit. Further connections are closed "
-                    + "immediately. Each connection needs two file descriptors.");
+            "Maximum number of open client connections. Further connections are closed immediately. With `0`, only "
+                    + "the [heap](operations.md#heap) limits them. Each connection needs two file descriptors.");
     private static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = ConfigKey.of(
             "max.connections.per.ip",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
@@ -84,6 +84,12 @@ final class ProxySection {
             Types.millis(0, Integer.MAX_VALUE),
             "0",
             "Time after which an idle connection is closed. `0` leaves this to the brokers.");
+    private static final ConfigKey<Duration> GC_PAUSE = ConfigKey.of(
+            "gc.pause.ms.per.minute",
+            Types.millis(0, 60_000),
+            "100",
+            "Time per minute that long garbage collections may pause the proxy. Above it, clients that keep sending "
+                    + "very large requests are throttled. `0` disables this. See [Throttling](operations.md#throttling).");
 
     private static final ConfigKey<Duration> KEEPALIVE_IDLE = ConfigKey.of(
             "keepalive.idle.ms",
@@ -121,7 +127,8 @@ final class ProxySection {
                     MAX_IN_FLIGHT_REQUESTS,
                     QUEUED_MAX_REQUEST_BYTES,
                     REQUEST_STALL_TIMEOUT,
-                    MAX_IDLE),
+                    MAX_IDLE,
+                    GC_PAUSE),
             List.of());
     private static final Section TCP = new Section(
             "tcp",
@@ -182,7 +189,8 @@ final class ProxySection {
                 limits.getOrDefault(QUEUED_MAX_REQUEST_BYTES),
                 limits.getOrDefault(MAX_IN_FLIGHT_REQUESTS),
                 limits.getOrDefault(REQUEST_STALL_TIMEOUT),
-                limits.getOrDefault(MAX_IDLE));
+                limits.getOrDefault(MAX_IDLE),
+                limits.getOrDefault(GC_PAUSE));
     }
 
     private static TcpTimeouts readTcp(SectionReader tcp) {

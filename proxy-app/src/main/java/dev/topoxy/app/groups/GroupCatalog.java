@@ -1,5 +1,6 @@
 package dev.topoxy.app.groups;
 
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapReservation;
 import dev.topoxy.core.memory.HeapShareFullException;
@@ -41,6 +42,9 @@ public final class GroupCatalog {
 
     /** Heap size of the references to an id in a list and in a sorted copy of it. */
     private static final int ID_BYTES = 24;
+
+    /** Heap for a description and for a response that is made from it, per byte of its stored form. */
+    private static final int HEAP_PER_JSON_BYTE = 6;
 
     /** Limits reading to one description at a time. Its memory size is unknown until it has been read. */
     private static final Object READING = new Object();
@@ -238,10 +242,16 @@ public final class GroupCatalog {
      * Returns the description of a version. May block while it is decompressed.
      *
      * @param memory reservation for the description
-     * @throws NotAvailableException if it cannot be decompressed
+     * @throws NotAvailableException if it cannot be decompressed, or if it is large and the admin port is throttled
      * @throws HeapShareFullException if there is too little memory for it
      */
     public StreamsGroupTopologyDescription description(DescriptionVersion version, HeapReservation memory) {
+        if (!Throttle.ofJvm()
+                .tryAcquire(
+                        "the admin port", HEAP_PER_JSON_BYTE * version.packed().jsonBytes())) {
+            throw new NotAvailableException(
+                    "Requests for large topologies are throttled. Try again in a moment, or raise -Xmx.", true);
+        }
         synchronized (READING) {
             StreamsGroupTopologyDescription description;
             try {

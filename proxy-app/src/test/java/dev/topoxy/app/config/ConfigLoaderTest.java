@@ -72,6 +72,7 @@ class ConfigLoaderTest {
                   max.connections.per.ip: 22
                   queued.max.request.bytes: 23
                   max.in.flight.requests.per.connection: 24
+                  gc.pause.ms.per.minute: 27
                   request.stall.timeout.ms: 25
                   connections.max.idle.ms: 26
                 tcp:
@@ -129,7 +130,8 @@ class ConfigLoaderTest {
         assertThat(config.relay().eventLoopThreads()).isEqualTo(3);
         assertThat(config.drain()).isEqualTo(new DrainSettings(Duration.ofMillis(11), Duration.ofMillis(12)));
         assertThat(config.relay().limits())
-                .isEqualTo(new ClientLimits(2048, 21, 22, 23, 24, Duration.ofMillis(25), Duration.ofMillis(26)));
+                .isEqualTo(new ClientLimits(
+                        2048, 21, 22, 23, 24, Duration.ofMillis(25), Duration.ofMillis(26), Duration.ofMillis(27)));
         assertThat(config.relay().tcp())
                 .isEqualTo(new TcpTimeouts(
                         Duration.ofMillis(3100),

@@ -1,8 +1,5 @@
 package dev.topoxy.core.server;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.BrokerHandshake;
@@ -11,8 +8,12 @@ import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.handshake.ClientHandshaker;
 import dev.topoxy.core.limit.AggregationBudget;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.ConnectionQuota;
 import dev.topoxy.core.limit.DirectMemory;
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.session.Session;
 import dev.topoxy.core.session.SessionSettings;
 import dev.topoxy.core.tls.TlsFileException;
@@ -141,6 +142,7 @@ public final class ProxyServer implements AutoCloseable {
             next.get(i).setLimits(settings.get(i).maxConnections(), limits);
         }
         quota.setLimits(limits);
+        Throttle.ofJvm().setMaxPausePerMinute(limits.gcPausePerMinute());
         aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
         if (!removed.isEmpty()) {
             removed.forEach(each -> each.stopAccepting(RECONFIGURED));

@@ -106,7 +106,7 @@ final class FilteredConnection implements ClientConnection {
     }
 
     /**
-     * Sets the request that waits for heap, or null when it no longer waits. The client's later requests wait for it.
+     * Sets the request that is throttled or waits for heap, or null when it no longer waits. The client's later requests wait for it.
      */
     void setWaiting(@Nullable FilteredRequest request) {
         waiting = request;

@@ -1,30 +1,36 @@
 package dev.topoxy.core.session;
 
-import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.OversizedRequest;
+import dev.topoxy.core.identity.ClientInfo;
 import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.core.wire.FrameAggregator;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that a filter handles. Its frame is aggregated, waits until there is heap to decode it, and is passed to
- * the filter. The response takes its place in the response queue. Runs on the connection's event loop. Filters may
+ * A request that a filter handles. Its frame is aggregated, waits while its client is throttled or there is no heap to
+ * decode it, and is passed to the filter. The response takes its place in the response queue. Runs on the connection's event loop. Filters may
  * complete their responses on any thread.
  */
 final class FilteredRequest extends PendingRequest {
 
     /** Maximum size of an aggregated request. Requests in normal use are smaller. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    private static final int THROTTLE_RETRY_MS = 200;
 
     private final Session session;
     private final Relay relay;
@@ -37,6 +43,7 @@ final class FilteredRequest extends PendingRequest {
     private boolean oversized;
 
     private DecodeBudget.@Nullable Reservation reservation;
+    private @Nullable Future<?> throttleTimer;
 
     /**
      * @param frame the frame or its beginning, including the size field; this object takes ownership
@@ -138,6 +145,13 @@ final class FilteredRequest extends PendingRequest {
             reserveHeap(costOfBeginning());
             return;
         }
+        ClientInfo client = session.clientInfo();
+        if (!Throttle.ofJvm().tryAcquire(client.principal(), client.address().getAddress(), cost)) {
+            await();
+            throttleTimer =
+                    session.eventLoop().schedule(() -> retryThrottled(cost), THROTTLE_RETRY_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
         DecodeBudget.Reservation reserved = connection.decodeAccount().reserve(cost, accepted);
         if (reserved.granted().isDone()) {
             handle(reserved);
@@ -146,8 +160,19 @@ final class FilteredRequest extends PendingRequest {
         relay.settings.listener().decodingDelayed();
         reservation = reserved;
         await();
-        var unused =
-                reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
+        var unused = reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
+    }
+
+    /** A throttled request may wait for a long time, so it must not keep memory that other clients need. */
+    private void retryThrottled(long cost) {
+        if (relay.requests.isBlockingOthers()) {
+            session.close(new CloseReason(
+                    CloseReason.Kind.STALLED,
+                    "the client's request was throttled while other connections waited for memory"
+                            + " (limits.queued.max.request.bytes)"));
+        } else {
+            resume(() -> reserveHeap(cost));
+        }
     }
 
     private void await() {
@@ -176,6 +201,9 @@ final class FilteredRequest extends PendingRequest {
         markWithoutResponse();
         if (reservation != null) {
             reservation.release();
+        }
+        if (throttleTimer != null) {
+            throttleTimer.cancel(false);
         }
     }
 

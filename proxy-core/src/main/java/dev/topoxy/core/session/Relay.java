@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -34,6 +35,8 @@ final class Relay {
 
     /** Maximum size of the responses held behind an earlier one. Above it, reading from the broker pauses. */
     private static final int MAX_HELD_BYTES = 1024 * 1024;
+
+    private static final int MAX_FILTERED_IN_A_ROW = 16;
 
     private static final CloseReason CLIENT_CLOSED =
             new CloseReason(CloseReason.Kind.CLIENT_CLOSED, "the client closed the connection");
@@ -61,6 +64,7 @@ final class Relay {
     private @Nullable FilteredConnection filters;
 
     private long requestCount;
+    private int filteredSinceRead;
     private long bytesFromClient;
     private long bytesFromBroker;
     private boolean clientEnded;
@@ -110,9 +114,19 @@ final class Relay {
                 return (rest, last) -> rest.release();
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
-            return filter == null || !filter.intercepts(version, frameBytes)
-                    ? RelayedRequest.forward(Relay.this, apiKey, version, correlationId, frameBytes)
-                    : FilteredRequest.aggregate(Relay.this, connection, filter, version, correlationId, frameBytes);
+            if (filter == null || !filter.intercepts(version, frameBytes)) {
+                return RelayedRequest.forward(Relay.this, apiKey, version, correlationId, frameBytes);
+            }
+            yieldIfBusy();
+            return FilteredRequest.aggregate(Relay.this, connection, filter, version, correlationId, frameBytes);
+        }
+
+        /** Lets the event loop serve other connections. One read can contain thousands of requests for filters. */
+        private void yieldIfBusy() {
+            if (++filteredSinceRead % MAX_FILTERED_IN_A_ROW == 0) {
+                holdRequests();
+                client.eventLoop().schedule(Relay.this::resumeRequests, 1, TimeUnit.MILLISECONDS);
+            }
         }
 
         @Override
@@ -346,6 +360,7 @@ final class Relay {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
+            filteredSinceRead = 0;
             flush();
             requests.readComplete();
             readComplete();

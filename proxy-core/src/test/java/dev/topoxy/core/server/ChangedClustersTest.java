@@ -231,7 +231,14 @@ class ChangedClustersTest {
                 Wire client = Wire.to(ports.get(0))) {
             assertThat(serves(client)).isTrue();
             ClientLimits limits = new ClientLimits(
-                    TestProxy.MAX_REQUEST_BYTES, 1, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
+                    TestProxy.MAX_REQUEST_BYTES,
+                    1,
+                    0,
+                    64 << 20,
+                    1000,
+                    Duration.ofSeconds(30),
+                    Duration.ZERO,
+                    Duration.ZERO);
             proxy.update(List.of(cluster("main", first, 0)), limits, DEADLINE);
 
             try (Wire next = Wire.to(ports.get(0))) {

@@ -42,7 +42,8 @@ class LimitsTest {
     }
 
     private static ClientLimits connections(int max, int perIp) {
-        return new ClientLimits(TestProxy.MAX_REQUEST_BYTES, max, perIp, BUDGET, 1000, LONG, Duration.ZERO);
+        return new ClientLimits(
+                TestProxy.MAX_REQUEST_BYTES, max, perIp, BUDGET, 1000, LONG, Duration.ZERO, Duration.ZERO);
     }
 
     private static Wire from(String address, int port) throws IOException {
@@ -117,7 +118,15 @@ class LimitsTest {
                     });
                     TestProxy proxy = TestProxy.limited(
                             broker,
-                            new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, BUDGET, max, LONG, Duration.ZERO));
+                            new ClientLimits(
+                                    TestProxy.MAX_REQUEST_BYTES,
+                                    0,
+                                    0,
+                                    BUDGET,
+                                    max,
+                                    LONG,
+                                    Duration.ZERO,
+                                    Duration.ZERO));
                     Wire client = proxy.connect()) {
                 byte[][] requests = new byte[count][];
                 for (int i = 0; i < count; i++) {
@@ -148,6 +157,7 @@ class LimitsTest {
                                 BUDGET,
                                 1000,
                                 Duration.ofMillis(200),
+                                Duration.ZERO,
                                 Duration.ZERO));
                 Wire client = proxy.connect()) {
             client.send(Arrays.copyOf(Frames.opaqueRequest(API, 0, 1, 100), 50));
@@ -174,7 +184,14 @@ class LimitsTest {
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
-                                TestProxy.MAX_REQUEST_BYTES, 0, 0, BUDGET, 1000, LONG, Duration.ofMillis(200)));
+                                TestProxy.MAX_REQUEST_BYTES,
+                                0,
+                                0,
+                                BUDGET,
+                                1000,
+                                LONG,
+                                Duration.ofMillis(200),
+                                Duration.ZERO));
                 Wire waiting = proxy.connect()) {
             waiting.send(Frames.opaqueRequest(API, 0, 2, 1));
             try (Wire neverUsed = proxy.connect();
@@ -217,7 +234,8 @@ class LimitsTest {
                 ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(
                         broker,
-                        new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO),
+                        new ClientLimits(
+                                TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO, Duration.ZERO),
                         respondingFilter())) {
             List<Wire> wires = new ArrayList<>();
             List<CompletableFuture<Void>> sending = new ArrayList<>();
@@ -259,7 +277,14 @@ class LimitsTest {
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
-                                TestProxy.MAX_REQUEST_BYTES, 0, 0, 1, 1000, Duration.ofMillis(300), Duration.ZERO),
+                                TestProxy.MAX_REQUEST_BYTES,
+                                0,
+                                0,
+                                1,
+                                1000,
+                                Duration.ofMillis(300),
+                                Duration.ZERO,
+                                Duration.ZERO),
                         respondingFilter());
                 Wire slow = proxy.connect();
                 Wire normal = proxy.connect()) {

@@ -35,8 +35,8 @@ public final class TestProxy implements AutoCloseable {
     public static final int MAX_REQUEST_BYTES = 104_857_600;
 
     /** Default limits of the product. */
-    public static final ClientLimits LIMITS =
-            new ClientLimits(MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
+    public static final ClientLimits LIMITS = new ClientLimits(
+            MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
 
     /** Each test uses another cluster name, because log messages are limited per cluster. */
     private static final AtomicInteger clusters = new AtomicInteger();

@@ -138,7 +138,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                     .filter(DescribeFilter::isWithoutDescription)
                     .toList();
             DescriptionLoader loader = new DescriptionLoader(
-                    cluster.responseMemory(), cluster.settings().maxBytes());
+                    cluster.responseMemory(), cluster.settings().maxBytes(), call.context());
             // Load this many groups in parallel. Each future is a chain that loads its groups one after another.
             CompletableFuture<?>[] attached = new CompletableFuture<?>[loader.maxParallelLoads()];
             Arrays.fill(attached, CompletableFuture.completedFuture(null));

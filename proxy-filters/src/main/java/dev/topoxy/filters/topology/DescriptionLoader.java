@@ -1,5 +1,6 @@
 package dev.topoxy.filters.topology;
 
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.SerializedDescription;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * Loads the stored descriptions for one response within the limits of the heap. Each load reserves room for the objects
@@ -19,7 +21,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  */
 final class DescriptionLoader {
 
-    /** The heap per byte of the message, for the objects of the loaded description and of the message. */
+    /** The heap per byte of the message, for the objects of the loaded description and for the message. */
     private static final int HEAP_PER_BYTE = 7;
 
     /** The time after which no further description is loaded. Clients wait 30 s for a response by default. */
@@ -33,6 +35,7 @@ final class DescriptionLoader {
     private static final int MAX_WAIT_WITH_MEMORY_MS = 500;
 
     private final DescriptionMemory memory;
+    private final AuthorizableRequestContext client;
     private final long maxBytesPerLoad;
     private final long startNanos = System.nanoTime();
     private final AtomicLong held = new AtomicLong();
@@ -42,8 +45,9 @@ final class DescriptionLoader {
     /**
      * @param maxBytes the maximum size of a description, in bytes; 0 for no limit
      */
-    DescriptionLoader(DescriptionMemory memory, int maxBytes) {
+    DescriptionLoader(DescriptionMemory memory, int maxBytes, AuthorizableRequestContext client) {
         this.memory = memory;
+        this.client = client;
         this.maxBytesPerLoad = reservation(maxBytes > 0 ? maxBytes : TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
     }
 
@@ -80,6 +84,10 @@ final class DescriptionLoader {
                             ? new CoordinatorLoadInProgressException(
                                     "Loading the other topology descriptions took too long. Try again for this group.")
                             : new TimeoutException("The plugin is too slow for so many groups."));
+        }
+        if (!Throttle.ofJvm().tryAcquire(client.principal(), client.clientAddress(), reservation(knownBytes))) {
+            return CompletableFuture.failedFuture(new CoordinatorLoadInProgressException(
+                    "The proxy is throttling requests for large topology descriptions. Try again."));
         }
         long reserved = knownBytes == 0 ? maxBytesPerLoad : reservation(knownBytes);
         CompletableFuture<Boolean> acquired = memory.acquire(reserved, maxWaitMs());

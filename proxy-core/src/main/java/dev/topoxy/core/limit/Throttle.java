@@ -1,0 +1,136 @@
+package dev.topoxy.core.limit;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Slows down clients that keep the garbage collector busy. Heap shares limit the memory in use at one time, but a client
+ * that fills its share again and again still causes pauses, which delay all other clients.
+ *
+ * <p>While the pauses are within their budget, nothing is throttled. Otherwise, each client gets a token bucket for the
+ * heap that its large requests need. Small requests are never throttled, and a client that only sends a large request
+ * now and then always has enough tokens. Thread-safe.
+ */
+public final class Throttle {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(Throttle.class), Duration.ofMinutes(1));
+
+    private static final Throttle OF_JVM =
+            new Throttle(HeapShare.of(HeapOwner.REQUESTS).capacity(), new GcPauses(), System::nanoTime);
+
+    /** Divisor of the bucket size for the maximum size of a small request. */
+    private static final int SMALL_PART = 32;
+
+    /** The time in which an empty bucket fills up. */
+    private static final long REFILL_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** Clients are assigned to buckets by their hash codes, so that their number does not affect memory use. */
+    private static final int BUCKETS = 1024;
+
+    private static final double NANOS_PER_MINUTE = Duration.ofMinutes(1).toNanos();
+
+    private final long bucketBytes;
+    private final LongSupplier pausesMs;
+    private final LongSupplier nanoTime;
+    private final long startNanos;
+
+    /** The time at which each bucket is full again, in nanoseconds since {@link #startNanos}. */
+    private final long[] fullAt = new long[BUCKETS];
+
+    private double maxPauseMsPerMinute;
+
+    /** The pauses that have not been made up for yet. At most twice the budget of one minute. */
+    private double debtMs;
+
+    private long lastPausesMs;
+    private long lastUpdate;
+
+    /**
+     * @param bucketBytes the heap that a throttled client may use at once
+     * @param pausesMs as {@link GcPauses}
+     */
+    Throttle(long bucketBytes, LongSupplier pausesMs, LongSupplier nanoTime) {
+        this.bucketBytes = bucketBytes;
+        this.pausesMs = pausesMs;
+        this.nanoTime = nanoTime;
+        startNanos = nanoTime.getAsLong();
+    }
+
+    /** Returns the throttle that all clients of this process share. */
+    public static Throttle ofJvm() {
+        return OF_JVM;
+    }
+
+    /** Sets the budget for the pauses of the garbage collector. Zero disables throttling. */
+    public synchronized void setMaxPausePerMinute(Duration budget) {
+        maxPauseMsPerMinute = (double) budget.toMillis();
+    }
+
+    /** Like {@link #tryAcquire(String, long)}. All connections with the same user and address are one client. */
+    public boolean tryAcquire(KafkaPrincipal user, InetAddress address, long heapBytes) {
+        return isSmall(heapBytes)
+                || tryAcquire(LogText.quoted(user.toString()) + " at " + address.getHostAddress(), heapBytes);
+    }
+
+    /**
+     * Returns whether a client may start work that needs this much heap. If not, it should try again later.
+     *
+     * @param client the name of the client, which is safe to log
+     */
+    public boolean tryAcquire(String client, long heapBytes) {
+        if (isSmall(heapBytes) || tryTakeTokens(client, heapBytes)) {
+            return true;
+        }
+        log.warn(
+                client,
+                "Garbage collection pauses exceed limits.gc.pause.ms.per.minute. Large requests from {} are"
+                        + " throttled. If they are legitimate, raise -Xmx.",
+                client);
+        return false;
+    }
+
+    private boolean isSmall(long heapBytes) {
+        return heapBytes <= bucketBytes / SMALL_PART;
+    }
+
+    private synchronized boolean tryTakeTokens(String client, long heapBytes) {
+        long now = nanoTime.getAsLong() - startNanos;
+        if (!arePausesOverBudget(now)) {
+            return true;
+        }
+        int bucket = Math.floorMod(client.hashCode(), BUCKETS);
+        long refillNanos = (long) (REFILL_NANOS * Math.min(1, (double) heapBytes / bucketBytes));
+        long full = Math.max(now, fullAt[bucket]) + refillNanos;
+        if (full - now > REFILL_NANOS) {
+            return false;
+        }
+        fullAt[bucket] = full;
+        return true;
+    }
+
+    private boolean arePausesOverBudget(long now) {
+        if (maxPauseMsPerMinute == 0) {
+            return false;
+        }
+        long total = pausesMs.getAsLong();
+        long pausedMs = Math.max(0, total - lastPausesMs);
+        double allowedMs = maxPauseMsPerMinute * ((now - lastUpdate) / NANOS_PER_MINUTE);
+        debtMs = Math.max(0, Math.min(2 * maxPauseMsPerMinute, debtMs + pausedMs - allowedMs));
+        lastPausesMs = total;
+        lastUpdate = now;
+        return debtMs > maxPauseMsPerMinute;
+    }
+
+    /** Returns whether the pauses exceed their budget, so that large requests are throttled. */
+    public synchronized boolean isActive() {
+        return arePausesOverBudget(nanoTime.getAsLong() - startNanos);
+    }
+}
