@@ -33,6 +33,7 @@ public interface Attack {
                 new ManyMetrics(),
                 new HalfRequests(),
                 new SlowFetches(),
+                new Pipelines(),
                 new UnknownLoggers(),
                 new IdleAdminConnections(),
                 new SlowAdminRequests(),

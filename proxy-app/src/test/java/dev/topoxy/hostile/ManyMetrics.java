@@ -1,10 +1,10 @@
 package dev.topoxy.hostile;
 
 import dev.topoxy.testkit.RawMember;
+import dev.topoxy.testkit.RawReporter;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
@@ -31,11 +31,7 @@ final class ManyMetrics implements Attack {
     @Override
     public void run(Round round) {
         try (Crowd crowd = round.connect(GROUPS)) {
-            crowd.each(client -> client.call(
-                    new ApiVersionsRequestData()
-                            .setClientSoftwareName("apache-kafka-java")
-                            .setClientSoftwareVersion("4.4.0"),
-                    3));
+            crowd.each(RawReporter::identifyAsJava);
             crowd.each(client -> {
                 String group = Attacks.GROUP_PREFIX + "metrics-" + Uuid.randomUuid();
                 RawMember.of(client, group, "member").join("source");

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 /** Clients that fetch a complete partition and read one kilobyte per second. */
 public final class SlowReaders implements AutoCloseable {
 
-    private static final int FETCH_VERSION = 12;
+    static final int FETCH_VERSION = 12;
+
     private static final int KILOBYTE = 1024;
 
     private final List<RawClient> clients = new ArrayList<>();
@@ -56,6 +58,13 @@ public final class SlowReaders implements AutoCloseable {
                         .setPartitions(List.of(new FetchRequestData.FetchPartition()
                                 .setPartition(0)
                                 .setPartitionMaxBytes(Integer.MAX_VALUE)))));
+    }
+
+    /** Returns a fetch that the broker delays for the given time, because it waits for more records. */
+    static FetchRequestData waitingAtEndOf(String topic, Duration wait) {
+        FetchRequestData fetch = wholeOf(topic).setMinBytes(Integer.MAX_VALUE).setMaxWaitMs((int) wait.toMillis());
+        fetch.topics().get(0).partitions().get(0).setFetchOffset(Target.LARGE_RECORDS);
+        return fetch;
     }
 
     private void readOn() {

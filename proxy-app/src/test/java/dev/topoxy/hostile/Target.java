@@ -5,6 +5,9 @@ package dev.topoxy.hostile;
  *
  * @param bootstrap the address that clients connect to
  * @param admin the address of the admin port
- * @param largeTopic a topic with several megabytes in partition 0
+ * @param largeTopic a topic with {@value #LARGE_RECORDS} records of a megabyte in partition 0
  */
-public record Target(String bootstrap, String admin, String largeTopic) {}
+public record Target(String bootstrap, String admin, String largeTopic) {
+
+    public static final int LARGE_RECORDS = 30;
+}

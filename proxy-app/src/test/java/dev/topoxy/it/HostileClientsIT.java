@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +52,8 @@ class HostileClientsIT {
      */
     private static final boolean CONTROL = Boolean.getBoolean("hostile.control");
 
-    /** How long latency is measured without attacks. */
-    private static final long QUIET_SECONDS = Math.max(5, Math.round(1.5 * MINUTES));
+    /** How long the clients warm up, and how long their latency is measured without attacks. */
+    private static final long QUIET_SECONDS = Math.max(5, Math.round(5 * MINUTES));
 
     /** The maximum time that a normal client may wait. It allows for a busy machine. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(15);
@@ -63,6 +64,14 @@ class HostileClientsIT {
 
     /** These shares are caches, which keep their entries until the memory is needed. */
     private static final Set<HeapOwner> CACHES = Set.of(HeapOwner.GROUPS, HeapOwner.TELEMETRY);
+
+    private static final String DEFAULTS = "";
+
+    /** Lets attacks fill the shares as fast as they can. With a long interval, their metrics do not expire. */
+    private static final String UNTHROTTLED = """
+                telemetry: {interval.ms: 3600000}
+            limits: {gc.pause.ms.per.minute: 0}
+            """;
 
     private static final String LARGE_TOPIC = "large";
 
@@ -84,7 +93,7 @@ class HostileClientsIT {
                 Map.of("bootstrap.servers", cluster.bootstrap()),
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < Target.LARGE_RECORDS; i++) {
                 producer.send(new ProducerRecord<>(LARGE_TOPIC, new byte[1_000_000]));
             }
         }
@@ -101,7 +110,7 @@ class HostileClientsIT {
                 ? Attack.all()
                 : Arrays.stream(SELECTED.split(",", -1)).map(Attack::named).toList();
         Duration duration = Duration.ofSeconds(Math.round(60 * MINUTES));
-        assertSurvives("hostile", "", target -> AttackerProcess.run(target, attacks, duration));
+        assertSurvives("hostile", DEFAULTS, target -> AttackerProcess.run(target, attacks, duration));
     }
 
     /** Large requests wait for memory, and all other requests are rejected with a retriable error. */
@@ -115,18 +124,32 @@ class HostileClientsIT {
         attackByShare.put(HeapOwner.TELEMETRY, Attack.named("many-metrics"));
         attackByShare.put(HeapOwner.GROUPS, Attack.named("long-names"));
         attackByShare.put(HeapOwner.REQUESTS, Attack.named("costly-requests"));
+        attackByShare.put(HeapOwner.CONNECTIONS, Attack.named("silent-connections"));
         assertThat(attackByShare).containsOnlyKeys(HeapOwner.values());
 
-        // With a long interval, metrics do not expire, however slowly the attack sends them.
-        assertSurvives("full-shares", "telemetry: {interval.ms: 3600000}", target -> {
+        assertSurvives("full-shares", UNTHROTTLED, target -> {
             Attacks attacks = new Attacks(target);
             attackByShare.forEach((owner, attack) -> Awaitility.await("the heap share " + owner.label() + " is full")
                     .atMost(Duration.ofMinutes(4))
                     .until(() -> {
                         attacks.run(attack);
-                        return hasBeenFull(owner);
+                        return timesFull(owner) > 0;
                     }));
-            attacks.run(List.copyOf(attackByShare.values()), attackByShare.size(), () -> true);
+
+            Map<HeapOwner, Double> before = new EnumMap<>(HeapOwner.class);
+            for (HeapOwner owner : HeapOwner.values()) {
+                before.put(owner, timesFull(owner));
+            }
+            Awaitility.await("all shares are full again while all attacks run together")
+                    .atMost(Duration.ofMinutes(4))
+                    .untilAsserted(() -> {
+                        attacks.run(List.copyOf(attackByShare.values()), attackByShare.size(), () -> true);
+                        for (Map.Entry<HeapOwner, Double> earlier : before.entrySet()) {
+                            assertThat(timesFull(earlier.getKey()))
+                                    .as(earlier.getKey().label())
+                                    .isGreaterThan(earlier.getValue());
+                        }
+                    });
 
             assertThat(attacks.outcomes())
                     .allSatisfy((attack, outcomes) -> assertThat(outcomes.counts())
@@ -135,34 +158,38 @@ class HostileClientsIT {
         });
     }
 
-    private boolean hasBeenFull(HeapOwner owner) throws Exception {
+    private double timesFull(HeapOwner owner) throws Exception {
         Scrape metrics = Scrape.of(admin);
         return owner == HeapOwner.REQUESTS
-                ? metrics.sum("topoxy_decode_delayed_total") > 0
-                : metrics.sum("topoxy_heap_share_rejections_total", label(owner)) > 0;
+                ? metrics.sum("topoxy_decode_delayed_total")
+                : metrics.sum("topoxy_heap_share_rejections_total", label(owner));
     }
 
     /**
      * Attacks a new proxy while normal clients use it, and checks afterwards that it has released all resources.
      *
-     * @param clusterSetting a line of YAML for the cluster, or an empty string
+     * @param settings YAML that follows the addresses of the cluster in the configuration
      */
-    private void assertSurvives(String name, String clusterSetting, ThrowingConsumer<Target> attack) throws Exception {
+    private void assertSurvives(String name, String settings, ThrowingConsumer<Target> attack) throws Exception {
         String controlName = name + "-control";
         String controlAdmin = "127.0.0.1:" + FreePorts.one();
-        try (ProxyProcess proxy = start(name, admin, clusterSetting);
+        try (ProxyProcess proxy = start(name, admin, settings);
                 NormalClients clients = NormalClients.start(cluster, proxy.bootstrap(), admin, name);
-                ProxyProcess controlProxy = CONTROL ? start(controlName, controlAdmin, clusterSetting) : null;
+                ProxyProcess controlProxy = CONTROL ? start(controlName, controlAdmin, settings) : null;
                 NormalClients control = controlProxy == null
                         ? null
                         : NormalClients.start(cluster, controlProxy.bootstrap(), controlAdmin, controlName)) {
-            report("during the start", clients, control);
             TimeUnit.SECONDS.sleep(QUIET_SECONDS);
-            report("before the attacks", clients, control);
+            report("during the warm-up", clients, control);
+            TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+            List<Probe.Statistics> before = report("before the attacks", clients, control);
 
             Target target = new Target(proxy.bootstrap(), admin, LARGE_TOPIC);
             attack.accept(target);
             List<Probe.Statistics> during = report("during the attacks", clients, control);
+            for (int i = 0; i < during.size(); i++) {
+                System.out.println("slowdown: " + during.get(i).comparedTo(before.get(i)));
+            }
             assertThat(proxy.jvm().isAlive()).as(proxy.jvm().logTail()).isTrue();
             assertThat(during)
                     .as("clients that waited for more than " + LONGEST_WAIT)
@@ -190,7 +217,7 @@ class HostileClientsIT {
         return statistics;
     }
 
-    private static ProxyProcess start(String name, String admin, String clusterSetting) throws IOException {
+    private static ProxyProcess start(String name, String admin, String settings) throws IOException {
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -202,8 +229,8 @@ class HostileClientsIT {
                   - name: main
                     bootstrap.servers: %s
                     listen: %s
-                    %s
-                """.formatted(admin, cluster.bootstrap(), listen, clusterSetting));
+                %s
+                """.formatted(admin, cluster.bootstrap(), listen, settings));
         return ProxyProcess.withConfig(config, listen, log);
     }
 

@@ -29,6 +29,16 @@ final class Probe implements AutoCloseable {
             double p99Ms,
             Duration longestWait) {
 
+        /** Returns the latencies as multiples of those in another period. */
+        String comparedTo(Statistics other) {
+            return String.format(
+                    Locale.ROOT,
+                    "%-18s median %4.2f, 99%% %4.2f",
+                    name,
+                    medianMs / other.medianMs,
+                    p99Ms / other.p99Ms);
+        }
+
         @Override
         public String toString() {
             return String.format(
