@@ -175,7 +175,7 @@ logLevel: INFO
 logFormat: text
 
 jvm:
-  # Maximum heap size. Each connection needs about 5 KiB.
+  # Maximum heap size. Each 64m allow about 1,500 connections, or 1,000 with TLS.
   heap: 64m
   # Maximum memory for network buffers.
   directMemory: 256m
