@@ -115,6 +115,8 @@ class KafkaStoreFleetIT {
                     String group = member.group();
                     assertThat(member.describedSource())
                             .isIn(acknowledged.getOrDefault(group, ""), attempted.getOrDefault(group, ""));
+                    // On a slow machine, the test outlasts the session timeout.
+                    member.heartbeat();
                 }
             }
             assertThat(pushed).isEqualTo(PUSHES);
