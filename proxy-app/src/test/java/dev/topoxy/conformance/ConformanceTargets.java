@@ -102,7 +102,9 @@ final class ConformanceTargets implements AutoCloseable {
         Files.copy(TestPluginJar.get(), plugins.resolve("test-plugin.jar"), StandardCopyOption.REPLACE_EXISTING);
         String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins)
                 + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins);
-        return Files.writeString(directory.resolve("topoxy.yaml"), "clusters:\n" + clusters);
+        // The connection of a scenario is silent while its application starts, which can take long.
+        return Files.writeString(
+                directory.resolve("topoxy.yaml"), "handshake.timeout.ms: 120000\nclusters:\n" + clusters);
     }
 
     /**
