@@ -48,6 +48,13 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
+            <groupId>dev.topoxy</groupId>
+            <artifactId>proxy-filters</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>

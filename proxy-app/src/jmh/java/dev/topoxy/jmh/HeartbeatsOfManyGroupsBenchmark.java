@@ -2,15 +2,15 @@ package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.topology.TopologyDescriptionFilters;
-import dev.topoxy.filters.TopologyDescriptionSettings;
-import dev.topoxy.filters.group.TopologyDescriptionIds;
-import dev.topoxy.filters.plugin.PluginListener;
-import dev.topoxy.filters.plugin.PluginLoader;
-import dev.topoxy.filters.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.store.GroupDocument;
-import dev.topoxy.filters.store.ManyGroups;
-import dev.topoxy.filters.store.kafka.FilledTopic;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.plugin.PluginListener;
+import dev.topoxy.filters.description.plugin.PluginLoader;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.ManyGroups;
+import dev.topoxy.filters.description.store.kafka.FilledTopic;
+import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
@@ -41,11 +41,7 @@ import org.openjdk.jmh.annotations.TearDown;
  * Measures heartbeats of 10,000 members with separate connections, including decoding and encoding. They belong to few or
  * to many groups with stored descriptions. On a busy machine, compare the lowest times, {@code p0.00}.
  */
-@Fork(jvmArgsAppend = {
-    "-Xmx256m",
-    "-Djmh.executor=CUSTOM",
-    "-Djmh.executor.class=dev.topoxy.jmh.EventLoopThreads"
-})
+@Fork(jvmArgsAppend = {"-Xmx256m", "-Djmh.executor=CUSTOM", "-Djmh.executor.class=dev.topoxy.jmh.EventLoopThreads"})
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -118,7 +114,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
     private static GroupDocument document(String group) {
         return ManyGroups.document(
                 group,
-                TopologyDescriptionIds.of(StubConnection.CLUSTER_ID, group, topology()).id());
+                TopologyDescriptionIds.of(StubConnection.CLUSTER_ID, group, topology())
+                        .id());
     }
 
     private static StreamsGroupHeartbeatRequestData.Topology topology() {
@@ -154,7 +151,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
         return new Member(
                 connection,
                 filter,
-                Messages.requestFrame(ALLOCATOR, header, request.setMemberEpoch(1).setTopology(null)),
+                Messages.requestFrame(
+                        ALLOCATOR, header, request.setMemberEpoch(1).setTopology(null)),
                 Messages.responseFrame(ALLOCATOR, API, (short) 0, 1, accepted).skipBytes(Integer.BYTES));
     }
 

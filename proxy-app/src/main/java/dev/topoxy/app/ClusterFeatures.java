@@ -1,12 +1,9 @@
 package dev.topoxy.app;
 
 import dev.topoxy.app.admin.Health;
-import dev.topoxy.app.application.Applications;
 import dev.topoxy.app.config.ClusterConfig;
-import dev.topoxy.app.groups.GroupCatalog;
-import dev.topoxy.app.groups.GroupCatalogMetrics;
-import dev.topoxy.app.groups.TopologySummaryCache;
 import dev.topoxy.app.metrics.DeploymentMetrics;
+import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
@@ -17,16 +14,19 @@ import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.TopologyChanges;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.TopologySummaryCache;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.plugin.PluginLoadException;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.plugin.PluginLoadException;
-import dev.topoxy.filters.store.BuiltInStores;
-import dev.topoxy.filters.store.TopologyHistory;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
-import dev.topoxy.filters.topology.TopologyDescriptionFilters;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,12 +85,12 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 InstantSource.system());
         applications = topologies.isEmpty() && telemetry.isEmpty()
                 ? Optional.empty()
-                : Optional.of(register(new Applications(
+                : Optional.of(new Applications(
                         catalog,
                         fleet,
                         telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE),
-                        InstantSource.system())));
-        catalog().map(GroupCatalogMetrics::new).ifPresent(metrics::add);
+                        InstantSource.system()));
+        applications.map(GroupCatalogMetrics::new).ifPresent(metrics::add);
         history.ifPresent(store -> health.addOptional(
                 storeCondition(),
                 () -> store.isLoaded()

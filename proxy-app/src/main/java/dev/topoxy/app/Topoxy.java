@@ -10,7 +10,7 @@ import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.core.server.ClassPreloader;
-import dev.topoxy.filters.plugin.PluginLoadException;
+import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;

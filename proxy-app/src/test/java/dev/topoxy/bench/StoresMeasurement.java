@@ -1,7 +1,7 @@
 package dev.topoxy.bench;
 
-import dev.topoxy.filters.store.BuiltInStores;
-import dev.topoxy.filters.store.HistoryStore;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.store.StoreContents;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.FreePorts;

@@ -2,8 +2,8 @@ package dev.topoxy.diff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.diff.RequiredTopics;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.RequiredTopics;
 import dev.topoxy.testkit.ClientTopology;
 import java.time.Duration;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.diff.LocalRun.Changelogs;
 import dev.topoxy.diff.LocalRun.Input;
-import dev.topoxy.filters.description.TopologyNames;
-import dev.topoxy.filters.diff.Rule;
-import dev.topoxy.filters.diff.Verdict;
+import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.diff.Rule;
+import dev.topoxy.filters.topology.diff.Verdict;
 import dev.topoxy.testkit.ClientTopology;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;

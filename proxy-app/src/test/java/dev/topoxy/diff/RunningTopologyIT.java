@@ -2,8 +2,8 @@ package dev.topoxy.diff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.diff.InternalTopicSettings;
-import dev.topoxy.filters.diff.TopologyDiff;
+import dev.topoxy.filters.topology.diff.InternalTopicSettings;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
 import dev.topoxy.testkit.ClientTopology;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;

@@ -2,11 +2,11 @@ package dev.topoxy.diff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.diff.NameChanges.Renaming;
-import dev.topoxy.filters.diff.NodeChanges.NodeMove;
-import dev.topoxy.filters.diff.NodeChanges.NodeRef;
-import dev.topoxy.filters.diff.SubtopologyDiff;
-import dev.topoxy.filters.diff.TopologyDiff;
+import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeMove;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeRef;
+import dev.topoxy.filters.topology.diff.SubtopologyDiff;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
 import dev.topoxy.testkit.ClientTopology;
 import dev.topoxy.testkit.Topologies;
 import dev.topoxy.testkit.Topologies.Topics;

@@ -4,10 +4,10 @@ import static dev.topoxy.diff.Verdicts.APPLICATION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.diff.Rejection;
-import dev.topoxy.filters.diff.Rule;
-import dev.topoxy.filters.diff.Verdict;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.Rejection;
+import dev.topoxy.filters.topology.diff.Rule;
+import dev.topoxy.filters.topology.diff.Verdict;
 import dev.topoxy.testkit.ClientTopology;
 import java.time.Duration;
 import java.util.List;

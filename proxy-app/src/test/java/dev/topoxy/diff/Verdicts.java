@@ -1,7 +1,7 @@
 package dev.topoxy.diff;
 
-import dev.topoxy.filters.diff.InternalTopicSettings;
-import dev.topoxy.filters.diff.Verdict;
+import dev.topoxy.filters.topology.diff.InternalTopicSettings;
+import dev.topoxy.filters.topology.diff.Verdict;
 import dev.topoxy.testkit.ClientTopology;
 import java.util.List;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.store.FileTopologyStore;
+import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;

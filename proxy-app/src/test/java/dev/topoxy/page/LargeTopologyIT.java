@@ -2,8 +2,8 @@ package dev.topoxy.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.store.BuiltInStores;
-import dev.topoxy.filters.store.HistoryStore;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.store.StoreContents;
 import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.FreePorts;

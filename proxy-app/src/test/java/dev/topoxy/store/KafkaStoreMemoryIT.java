@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.description.DescriptionDigest;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.GroupDocument;
-import dev.topoxy.filters.store.GroupDocumentJson;
-import dev.topoxy.filters.store.PackedJson;
-import dev.topoxy.filters.store.StoreFullException;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupDocumentJson;
+import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;

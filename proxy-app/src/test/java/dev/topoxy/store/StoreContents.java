@@ -2,10 +2,10 @@ package dev.topoxy.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.groups.Described;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.HistoryStore;
-import dev.topoxy.filters.store.RejectedVersion;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.RejectedVersion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

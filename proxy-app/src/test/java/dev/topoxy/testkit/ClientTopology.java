@@ -1,6 +1,6 @@
 package dev.topoxy.testkit;
 
-import dev.topoxy.filters.description.DescriptionCodec;
+import dev.topoxy.filters.topology.DescriptionCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashMap;

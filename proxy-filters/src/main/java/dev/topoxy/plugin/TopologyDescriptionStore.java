@@ -1,10 +1,10 @@
 package dev.topoxy.plugin;
 
-import dev.topoxy.filters.push.DescriptionTracker;
-import dev.topoxy.filters.push.DescriptionTracker.Decision;
-import dev.topoxy.filters.push.DescriptionTracker.LookUp;
-import dev.topoxy.filters.push.DescriptionTracker.Status;
-import dev.topoxy.filters.retry.Backoff;
+import dev.topoxy.filters.description.push.DescriptionTracker;
+import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
+import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
+import dev.topoxy.filters.description.push.DescriptionTracker.Status;
+import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

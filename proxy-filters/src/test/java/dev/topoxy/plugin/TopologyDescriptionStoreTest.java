@@ -3,10 +3,10 @@ package dev.topoxy.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.support.Race;
-import dev.topoxy.filters.testplugins.Descriptions;
-import dev.topoxy.filters.testplugins.ManualClock;
-import dev.topoxy.filters.testplugins.TestClient;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.ManualClock;
+import dev.topoxy.filters.testkit.Race;
+import dev.topoxy.filters.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

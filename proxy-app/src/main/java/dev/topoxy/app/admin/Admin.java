@@ -1,14 +1,14 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.application.Applications;
 import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.drawing.Drawing;
-import dev.topoxy.app.groups.GroupCatalog;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.GroupCatalog;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;

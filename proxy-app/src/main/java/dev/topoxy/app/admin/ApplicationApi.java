@@ -1,13 +1,13 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.application.Application;
-import dev.topoxy.app.application.Applications;
-import dev.topoxy.app.application.Applications.Entry;
-import dev.topoxy.app.application.Applications.Status;
-import dev.topoxy.app.application.PrometheusExport;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.app.metrics.Metrics;
+import dev.topoxy.app.metrics.PrometheusExport;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.Applications.Entry;
+import dev.topoxy.filters.application.Applications.Status;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,17 +1,17 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.application.Application;
-import dev.topoxy.app.application.Applications;
-import dev.topoxy.app.application.Problem;
-import dev.topoxy.app.application.Series;
-import dev.topoxy.app.groups.TopologySummary;
 import dev.topoxy.app.json.Json;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.application.Series;
+import dev.topoxy.filters.application.TopologySummary;
 import dev.topoxy.filters.deploy.Deployment;
-import dev.topoxy.filters.member.Member;
-import dev.topoxy.filters.member.Rebalance;
-import dev.topoxy.filters.member.Tasks;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.GroupSummary;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;

@@ -1,13 +1,13 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.drawing.Diagram;
-import dev.topoxy.app.groups.DiffDiagram;
-import dev.topoxy.app.groups.GroupCatalog;
+import dev.topoxy.app.drawing.DiffDiagram;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.filters.diff.TopologyDiff;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.GroupDocument;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

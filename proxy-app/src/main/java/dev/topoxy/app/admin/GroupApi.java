@@ -1,18 +1,18 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.groups.DescribeText;
-import dev.topoxy.app.groups.DescriptionState;
-import dev.topoxy.app.groups.Group;
-import dev.topoxy.app.groups.GroupCatalog;
-import dev.topoxy.app.groups.NotAvailableException;
-import dev.topoxy.app.groups.TopologyDiagram;
-import dev.topoxy.app.groups.TopologySummary;
+import dev.topoxy.app.drawing.DescribeText;
+import dev.topoxy.app.drawing.TopologyDiagram;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.core.memory.HeapReservation;
 import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.filters.application.DescriptionState;
+import dev.topoxy.filters.application.Group;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.NotAvailableException;
+import dev.topoxy.filters.application.TopologySummary;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.group.PartialTopology;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.GroupDocument;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.groups.Group;
-import dev.topoxy.app.groups.GroupCatalog;
+import dev.topoxy.filters.application.Group;
+import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.deploy.Deployment;
-import dev.topoxy.filters.store.DescriptionVersion;
-import dev.topoxy.filters.store.GroupDocument;
-import dev.topoxy.filters.store.RejectedVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.RejectedVersion;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.groups.NotAvailableException;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DecodeBudget.Reservation;
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.application.NotAvailableException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.drawing.Diagram;
-import dev.topoxy.app.groups.Group;
-import dev.topoxy.app.groups.GroupCatalog;
-import dev.topoxy.app.groups.LineageDiagram;
-import dev.topoxy.app.groups.TopologySummary;
+import dev.topoxy.app.drawing.LineageDiagram;
 import dev.topoxy.app.json.Json;
+import dev.topoxy.filters.application.Group;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.TopologySummary;
 import dev.topoxy.filters.group.PartialTopology;
 import java.util.ArrayList;
 import java.util.List;

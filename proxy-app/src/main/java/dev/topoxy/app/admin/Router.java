@@ -1,10 +1,10 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.drawing.TooLargeToDrawException;
-import dev.topoxy.app.groups.NotAvailableException;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapReservation;
 import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.filters.application.NotAvailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

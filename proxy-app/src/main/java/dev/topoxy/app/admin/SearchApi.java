@@ -1,10 +1,10 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.groups.Group;
-import dev.topoxy.app.groups.GroupCatalog;
-import dev.topoxy.app.groups.TopologySummary;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.filters.application.Group;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.TopologySummary;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.app.groups.GroupCatalog;
-import dev.topoxy.app.groups.NotAvailableException;
-import dev.topoxy.app.groups.TopologySummary;
 import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.NotAvailableException;
+import dev.topoxy.filters.application.TopologySummary;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;

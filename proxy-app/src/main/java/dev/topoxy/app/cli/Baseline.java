@@ -1,10 +1,10 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.cli.topologyfile.TopologyFile;
-import dev.topoxy.app.cli.topologyfile.TopologyFormatException;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.TopologyChanges;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.topology.file.TopologyFile;
+import dev.topoxy.filters.topology.file.TopologyFormatException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.app.cli.TopologyCheck.Forecast;
-import dev.topoxy.filters.TopologyChanges;
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.diff.Rejection;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.Rejection;
 import java.util.Optional;
 
 /** Formats the result of {@code check-topology}. */

@@ -1,9 +1,9 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.cli.topologyfile.TopologyFile;
-import dev.topoxy.app.cli.topologyfile.TopologyFormatException;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.file.TopologyFile;
+import dev.topoxy.filters.topology.file.TopologyFormatException;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.application.HumanReadable;
+import dev.topoxy.filters.application.HumanReadable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,16 +1,16 @@
 package dev.topoxy.app.cli;
 
-import dev.topoxy.app.cli.topologyfile.TopologyFile;
-import dev.topoxy.filters.TopologyChanges;
-import dev.topoxy.filters.description.DescriptionDigest;
-import dev.topoxy.filters.description.InternalTopics;
-import dev.topoxy.filters.description.TopicPatterns;
-import dev.topoxy.filters.description.TopologyNames;
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.diff.Consequence.Severity;
-import dev.topoxy.filters.diff.InternalTopicSettings;
-import dev.topoxy.filters.diff.TopologyDiff;
-import dev.topoxy.filters.diff.Verdict;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.TopicPatterns;
+import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.InternalTopicSettings;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
+import dev.topoxy.filters.topology.diff.Verdict;
+import dev.topoxy.filters.topology.file.TopologyFile;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
-import dev.topoxy.filters.TopologyChangeSettings;
-import dev.topoxy.filters.TopologyDescriptionSettings;
-import dev.topoxy.filters.lineage.OpenLineageSettings;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.util.Optional;
 

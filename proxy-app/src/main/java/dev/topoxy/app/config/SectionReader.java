@@ -1,7 +1,7 @@
 package dev.topoxy.app.config;
 
 import dev.topoxy.core.tls.Secret;
-import dev.topoxy.filters.plugin.PluginLoadException;
+import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.topoxy.app.config;
 
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.filters.store.BuiltInStores;
-import dev.topoxy.filters.store.FileTopologyStore;
-import dev.topoxy.filters.store.StoreConfigKeys;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.FileTopologyStore;
+import dev.topoxy.filters.description.store.StoreConfigKeys;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.plugin.PluginListener;
-import dev.topoxy.filters.plugin.PluginOperation;
-import dev.topoxy.filters.topology.TopologyListener;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.plugin.PluginListener;
+import dev.topoxy.filters.description.plugin.PluginOperation;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

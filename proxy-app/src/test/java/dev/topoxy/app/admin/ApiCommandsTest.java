@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.app.groups.Described;
+import dev.topoxy.app.drawing.Described;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.filters.TopologyChanges;
+import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.testkit.ClientTopology;
 import java.io.IOException;
 import java.nio.file.Files;

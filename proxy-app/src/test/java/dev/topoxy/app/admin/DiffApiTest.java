@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.groups.Described;
+import dev.topoxy.app.drawing.Described;
 import dev.topoxy.filters.deploy.Deployment;
-import dev.topoxy.filters.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

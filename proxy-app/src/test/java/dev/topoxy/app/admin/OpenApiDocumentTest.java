@@ -2,8 +2,8 @@ package dev.topoxy.app.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.groups.Described;
-import dev.topoxy.filters.plugin.TopologyVersion;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;

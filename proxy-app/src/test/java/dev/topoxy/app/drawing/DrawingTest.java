@@ -9,8 +9,6 @@ import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
-import dev.topoxy.app.groups.Described;
-import dev.topoxy.app.groups.TopologyDiagram;
 import dev.topoxy.app.text.TextOutput;
 import dev.topoxy.testkit.RandomTopology;
 import dev.topoxy.testkit.Topologies;

@@ -3,7 +3,7 @@ package dev.topoxy.app.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.event.CloseReason;
-import dev.topoxy.filters.plugin.PluginOperation;
+import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.filters.telemetry.DropReason;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.broker.OffsetSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,8 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.filters.KafkaRelease;
-import dev.topoxy.filters.TopologyChangeSettings;
-import dev.topoxy.filters.broker.GroupQueries;
-import dev.topoxy.filters.broker.GroupReset;
-import dev.topoxy.filters.broker.InitialRebalanceDelay;
-import dev.topoxy.filters.broker.OffsetSnapshot;
-import dev.topoxy.filters.diff.RequiredTopics;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.topology.diff.RequiredTopics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.memory.HeapSize;
 import dev.topoxy.filters.deploy.Deployment.State;
-import dev.topoxy.filters.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

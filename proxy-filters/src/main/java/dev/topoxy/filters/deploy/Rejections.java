@@ -2,10 +2,9 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.TopologyChangeSettings;
 import dev.topoxy.filters.deploy.Deployment.State;
-import dev.topoxy.filters.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.store.RejectedVersion;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.RejectedVersion;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;

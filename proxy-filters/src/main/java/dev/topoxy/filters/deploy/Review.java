@@ -1,7 +1,7 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.diff.Consequence;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

@@ -5,8 +5,6 @@ import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.TopologyChangeSettings;
-import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.group.Instance;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.TopologyChanges;
 import java.util.Optional;
 
 /**

@@ -1,18 +1,16 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.TopologyChangeSettings;
-import dev.topoxy.filters.TopologyChanges;
-import dev.topoxy.filters.diff.Consequence;
-import dev.topoxy.filters.diff.Consequence.Severity;
-import dev.topoxy.filters.diff.GeneratedName;
-import dev.topoxy.filters.diff.InternalTopicSettings;
-import dev.topoxy.filters.diff.Rejection;
-import dev.topoxy.filters.diff.Rule;
-import dev.topoxy.filters.diff.TopologyDiff;
-import dev.topoxy.filters.diff.Verdict;
 import dev.topoxy.filters.group.PartialTopology;
-import dev.topoxy.filters.plugin.TopologyVersion;
+import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.GeneratedName;
+import dev.topoxy.filters.topology.diff.InternalTopicSettings;
+import dev.topoxy.filters.topology.diff.Rejection;
+import dev.topoxy.filters.topology.diff.Rule;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
+import dev.topoxy.filters.topology.diff.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,4 +1,8 @@
-/** Converts topology descriptions between protocol messages and the records that plugins use, and identifies them. */
+/**
+ * The filters for topology descriptions, one for each API. {@code TopologyDescriptionFilters} creates them and owns the
+ * state that they share. {@code PushDecision} decides after each heartbeat whether the member is asked for its topology
+ * description.
+ */
 @NullMarked
 package dev.topoxy.filters.description;
 

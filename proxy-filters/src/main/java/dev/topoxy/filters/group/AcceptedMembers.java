@@ -2,8 +2,8 @@ package dev.topoxy.filters.group;
 
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.description.Digest;
-import dev.topoxy.filters.plugin.TopologyVersion;
+import dev.topoxy.filters.topology.Digest;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

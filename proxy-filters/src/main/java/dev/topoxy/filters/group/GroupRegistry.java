@@ -2,11 +2,8 @@ package dev.topoxy.filters.group;
 
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.description.Digest;
-import dev.topoxy.filters.member.Member;
-import dev.topoxy.filters.member.Membership;
-import dev.topoxy.filters.member.Rebalance;
-import dev.topoxy.filters.plugin.TopologyVersion;
+import dev.topoxy.filters.topology.Digest;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

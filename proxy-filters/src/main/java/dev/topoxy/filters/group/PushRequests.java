@@ -1,6 +1,6 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.filters.retry.Backoff;
+import dev.topoxy.filters.support.Backoff;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,7 @@
 package dev.topoxy.filters.group;
 
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.member.GroupMembers;
-import dev.topoxy.filters.plugin.TopologyVersion;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.description.InternalTopics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Total;
+import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.http.HttpSender;
-import dev.topoxy.filters.http.NoResponseException;
-import dev.topoxy.filters.retry.Backoff;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.HttpSender;
+import dev.topoxy.filters.support.NoResponseException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.memory.HeapSize;
-import dev.topoxy.filters.broker.GroupQueries;
+import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.memory.EvictingMap;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.description.Digest;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
+import dev.topoxy.filters.topology.Digest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

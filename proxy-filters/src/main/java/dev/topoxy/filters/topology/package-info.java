@@ -1,8 +1,4 @@
-/**
- * The filters for topology descriptions, one for each API. {@code TopologyDescriptionFilters} creates them and owns the
- * state that they share. {@code PushDecision} decides after each heartbeat whether the member is asked for its topology
- * description.
- */
+/** Converts topology descriptions between protocol messages and the records that plugins use, and identifies them. */
 @NullMarked
 package dev.topoxy.filters.topology;
 

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.description.InternalTopics;
+import dev.topoxy.filters.topology.InternalTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.deploy.Deployment.State;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;

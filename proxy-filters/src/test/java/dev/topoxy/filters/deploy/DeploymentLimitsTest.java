@@ -2,7 +2,7 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.testplugins.LogLines;
+import dev.topoxy.filters.testkit.LogLines;
 import java.time.Duration;
 import java.util.Collections;
 import org.apache.kafka.common.message.ListOffsetsRequestData;

@@ -2,8 +2,6 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.KafkaRelease;
-import dev.topoxy.filters.TopologyChanges;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

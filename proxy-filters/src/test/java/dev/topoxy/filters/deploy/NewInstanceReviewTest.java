@@ -3,10 +3,9 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.deploy.Deployment.State;
-import dev.topoxy.filters.store.GroupDocument;
-import dev.topoxy.filters.testplugins.LogLines;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.testkit.LogLines;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;

@@ -2,11 +2,10 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.TopologyChanges;
 import dev.topoxy.filters.deploy.Deployment.State;
-import dev.topoxy.filters.description.DescriptionCodec;
-import dev.topoxy.filters.description.DescriptionDigest;
-import dev.topoxy.filters.support.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.topology.DescriptionCodec;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import java.time.Duration;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;

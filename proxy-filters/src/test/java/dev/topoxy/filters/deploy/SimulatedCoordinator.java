@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.support.StubBroker;
+import dev.topoxy.filters.testkit.StubBroker;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

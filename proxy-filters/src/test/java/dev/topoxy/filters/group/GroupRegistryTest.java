@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.memory.HeapOwner;
 import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.filters.plugin.TopologyVersion;
-import dev.topoxy.filters.testplugins.TestClient;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

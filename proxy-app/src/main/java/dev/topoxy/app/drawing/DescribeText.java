@@ -1,0 +1,85 @@
+package dev.topoxy.app.drawing;
+
+import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.core.log.LogText;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+
+/**
+ * Writes a description in the format of {@code kafka-streams-groups --describe --topology}. This is the format of
+ * {@code Topology.describe()} with all lists sorted. Pushed descriptions do not contain topic patterns, how a sink
+ * chooses its topic, or the ids of global stores. The ids of global stores therefore continue those of the
+ * subtopologies. Characters that could control a terminal are escaped.
+ */
+public final class DescribeText {
+
+    private final TextOutput out;
+
+    private DescribeText(TextOutput out) {
+        this.out = out;
+    }
+
+    public static void write(StreamsGroupTopologyDescription description, TextOutput out) {
+        new DescribeText(out).write(description);
+    }
+
+    private void write(StreamsGroupTopologyDescription description) {
+        out.append("Topologies:\n");
+        for (Subtopology subtopology : description.subtopologies()) {
+            block(subtopology.id(), subtopology.nodes());
+        }
+        int number = description.subtopologies().size();
+        for (GlobalStore store : description.globalStores()) {
+            block(number++ + " for global store (will not generate tasks)", List.of(store.source(), store.processor()));
+        }
+    }
+
+    private void block(String title, Collection<? extends Node> nodes) {
+        line("   Sub-topology: " + title);
+        Map<String, TreeSet<String>> predecessors = new HashMap<>();
+        for (Node node : nodes) {
+            node.successors()
+                    .forEach(successor -> predecessors
+                            .computeIfAbsent(successor, first -> new TreeSet<>())
+                            .add(node.name()));
+        }
+        for (Node node : nodes) {
+            node(node, predecessors.getOrDefault(node.name(), new TreeSet<>()));
+        }
+        out.append('\n');
+    }
+
+    private void node(Node node, Collection<String> before) {
+        if (node instanceof Source source) {
+            line("    Source: " + source.name() + " (topics: " + new TreeSet<>(source.topics()) + ")");
+        } else if (node instanceof Processor processor) {
+            line("    Processor: " + processor.name() + " (stores: " + new TreeSet<>(processor.stores()) + ")");
+        } else if (node instanceof Sink sink) {
+            line("    Sink: " + sink.name() + " (topic: " + sink.topic().orElse("null") + ")");
+        }
+        if (!(node instanceof Sink)) {
+            line("      --> " + names(node.successors()));
+        }
+        if (!(node instanceof Source)) {
+            line("      <-- " + names(before));
+        }
+    }
+
+    private void line(String text) {
+        out.append(LogText.escape(text)).append('\n');
+    }
+
+    private static String names(Collection<String> names) {
+        return names.isEmpty() ? "none" : String.join(", ", new TreeSet<>(names));
+    }
+}

@@ -1,0 +1,183 @@
+package dev.topoxy.app.drawing;
+
+import dev.topoxy.app.drawing.Diagram.Frame;
+import dev.topoxy.app.drawing.Diagram.Kind;
+import dev.topoxy.app.drawing.Diagram.Mark;
+import dev.topoxy.app.drawing.Diagram.Shape;
+import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.TopologyNames;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+
+/** Converts descriptions to diagrams. Subtopologies are frames, and topics are shapes between them. */
+public final class TopologyDiagram {
+
+    private static final String REPARTITION = "repartition topic";
+
+    private final Diagram diagram;
+    private final InternalTopics internal;
+    private final Marks marks;
+
+    /** Differences between the elements of a description and those of another one. */
+    interface Marks {
+        Marks NONE = new Marks() {};
+
+        default Mark node(String subtopologyId, String name) {
+            return Mark.NONE;
+        }
+
+        default Mark line(String subtopologyId, String from, String to) {
+            return Mark.NONE;
+        }
+
+        default Mark topic(String name) {
+            return Mark.NONE;
+        }
+
+        /** Returns the mark of a store. A local and a global store can have the same name. */
+        default Mark store(Frame frame, String name) {
+            return Mark.NONE;
+        }
+    }
+
+    private TopologyDiagram(InternalTopics internal, Marks marks, LongConsumer memory) {
+        this.diagram = new Diagram(memory);
+        this.internal = internal;
+        this.marks = marks;
+    }
+
+    /** Returns the diagram of a description. For {@code memory}, see {@link Diagram#Diagram}. */
+    public static Diagram of(StreamsGroupTopologyDescription description, LongConsumer memory) {
+        return of(description, Marks.NONE, memory);
+    }
+
+    static Diagram of(StreamsGroupTopologyDescription description, Marks marks, LongConsumer memory) {
+        TopologyDiagram made = new TopologyDiagram(InternalTopics.of(description), marks, memory);
+        for (Subtopology subtopology : description.subtopologies()) {
+            made.frame(new Frame(subtopology.id(), "Subtopology " + subtopology.id(), false), subtopology.nodes(), "");
+        }
+        int number = 0;
+        for (GlobalStore store : description.globalStores()) {
+            number++;
+            made.frame(
+                    new Frame(globalStoreId(number), "Global store " + number, true),
+                    List.of(store.source(), store.processor()),
+                    "global store");
+        }
+        return made.diagram;
+    }
+
+    /** Returns the id of the frame of a global store. The first store has the number 1. */
+    static String globalStoreId(int number) {
+        return "global-" + number;
+    }
+
+    /**
+     * Returns the diagram of a partial topology from a join request. It shows the topics and stores of each
+     * subtopology, but not its steps.
+     */
+    public static Diagram of(PartialTopology partial, String applicationId, LongConsumer memory) {
+        Diagram diagram = new Diagram(memory);
+        for (PartialTopology.Subtopology subtopology : partial.subtopologies()) {
+            String title = "Subtopology " + subtopology.id();
+            OptionalInt frame = OptionalInt.of(diagram.frame(new Frame(subtopology.id(), title, false)));
+            int steps = diagram.shape(new Shape(Kind.UNKNOWN_STEPS, "unknown steps", "", frame, Mark.NONE));
+            addInputs(diagram, steps, Kind.TOPIC, "", subtopology.sourceTopics());
+            addInputs(diagram, steps, Kind.TOPIC, "pattern", subtopology.sourcePatterns());
+            addInputs(diagram, steps, Kind.REPARTITION_TOPIC, REPARTITION, subtopology.repartitionSources());
+            for (String topic : subtopology.repartitionSinks()) {
+                diagram.line(steps, topic(diagram, Kind.REPARTITION_TOPIC, topic, REPARTITION), Mark.NONE);
+            }
+            for (String changelog : subtopology.changelogs()) {
+                String store = InternalTopics.store(applicationId, changelog);
+                diagram.line(steps, diagram.shape(new Shape(Kind.STORE, store, "", frame, Mark.NONE)), Mark.NONE);
+            }
+        }
+        return diagram;
+    }
+
+    private static void addInputs(Diagram diagram, int steps, Kind kind, String note, List<String> topics) {
+        topics.forEach(topic -> diagram.line(topic(diagram, kind, topic, note), steps, Mark.NONE));
+    }
+
+    private static int topic(Diagram diagram, Kind kind, String name, String note) {
+        return diagram.shape(new Shape(kind, name, note, OptionalInt.empty(), Mark.NONE));
+    }
+
+    private void frame(Frame subtopology, Collection<? extends Node> nodes, String storeNote) {
+        String id = subtopology.id();
+        OptionalInt frame = OptionalInt.of(diagram.frame(subtopology));
+        Map<String, Integer> numbers = new HashMap<>();
+        for (Node node : nodes) {
+            numbers.put(
+                    node.name(),
+                    diagram.shape(new Shape(kind(node), node.name(), note(node), frame, marks.node(id, node.name()))));
+        }
+        for (Node node : nodes) {
+            int number = numbers.getOrDefault(node.name(), 0);
+            Mark mark = marks.node(id, node.name());
+            for (String successor : node.successors()) {
+                Integer to = numbers.get(successor);
+                if (to != null) {
+                    diagram.line(number, to, marks.line(id, node.name(), successor));
+                }
+            }
+            if (node instanceof Source source) {
+                source.topics().forEach(topic -> diagram.line(topic(topic), number, line(mark, marks.topic(topic))));
+            } else if (node instanceof Sink sink) {
+                sink.topic().ifPresent(topic -> diagram.line(number, topic(topic), line(mark, marks.topic(topic))));
+            } else if (node instanceof Processor processor) {
+                for (String store : processor.stores()) {
+                    Mark storeMark = marks.store(subtopology, store);
+                    int cylinder = diagram.shape(new Shape(Kind.STORE, store, storeNote, frame, storeMark));
+                    diagram.line(number, cylinder, storeMark);
+                }
+            }
+        }
+    }
+
+    /** Returns the mark of the line between a node and a topic. All lines of an added node are new. */
+    private static Mark line(Mark node, Mark topic) {
+        return node == Mark.ADDED || node == Mark.REMOVED ? node : topic;
+    }
+
+    private int topic(String name) {
+        boolean isInternal = internal.contains(name);
+        return diagram.shape(new Shape(
+                isInternal ? Kind.REPARTITION_TOPIC : Kind.TOPIC,
+                name,
+                isInternal ? REPARTITION : "",
+                OptionalInt.empty(),
+                marks.topic(name)));
+    }
+
+    private static Kind kind(Node node) {
+        if (node instanceof Source) {
+            return Kind.SOURCE;
+        }
+        return node instanceof Sink ? Kind.SINK : Kind.PROCESSOR;
+    }
+
+    /** Returns a note about information that pushed descriptions do not contain. */
+    private static String note(Node node) {
+        if (TopologyNames.isPatternSource(node)) {
+            return "topics by pattern";
+        }
+        if (TopologyNames.isDynamicSink(node)) {
+            return "topic chosen per record";
+        }
+        return "";
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * Information about the Streams groups of a cluster for display: state, description, history, differences and topics.
- */
-@NullMarked
-package dev.topoxy.app.groups;
-
-import org.jspecify.annotations.NullMarked;

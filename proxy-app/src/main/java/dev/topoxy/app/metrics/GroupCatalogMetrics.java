@@ -1,0 +1,45 @@
+package dev.topoxy.app.metrics;
+
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.DescriptionState;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.Problem;
+import java.util.Locale;
+import java.util.Map;
+
+/** Reports the groups of a cluster by state, their problems by kind, and the content and lag of its store. */
+public final class GroupCatalogMetrics implements MetricSource {
+
+    private final Applications applications;
+
+    public GroupCatalogMetrics(Applications applications) {
+        this.applications = applications;
+    }
+
+    @Override
+    public void collect(Samples out) {
+        GroupCatalog catalog = applications.groups();
+        Map<Problem.Kind, Integer> problems = applications.problemCounts();
+        for (Problem.Kind kind : Problem.Kind.values()) {
+            out.add(
+                    Metric.APPLICATION_PROBLEMS,
+                    problems.getOrDefault(kind, 0),
+                    catalog.cluster(),
+                    kind.name().toLowerCase(Locale.ROOT));
+        }
+        Map<DescriptionState, Integer> counts = catalog.counts();
+        for (DescriptionState state : DescriptionState.values()) {
+            out.add(
+                    Metric.GROUPS,
+                    counts.getOrDefault(state, 0),
+                    catalog.cluster(),
+                    state.name().toLowerCase(Locale.ROOT));
+        }
+        out.add(Metric.DESCRIPTIONS, catalog.storedCount(), catalog.cluster());
+        out.add(Metric.STORE_LOADED, catalog.isLoaded() ? 1 : 0, catalog.cluster());
+        catalog.lag().ifPresent(lag -> {
+            lag.records().ifPresent(records -> out.add(Metric.STORE_LAG_RECORDS, records, catalog.cluster()));
+            out.add(Metric.STORE_LAG, lag.complete().toSeconds(), catalog.cluster());
+        });
+    }
+}

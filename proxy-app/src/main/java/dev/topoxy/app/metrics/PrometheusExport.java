@@ -1,0 +1,189 @@
+package dev.topoxy.app.metrics;
+
+import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.telemetry.LiveMetrics;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * Writes the live metrics of applications in the Prometheus text format. Values are summed over members and tasks, so
+ * that a rebalance does not create new time series. Writes one group at a time, so that the memory does not depend on
+ * the number of groups. Exports only what clients have reported to this proxy, so that Prometheus can add up all
+ * proxies.
+ */
+public final class PrometheusExport {
+
+    private static final double MILLIS_PER_SECOND = 1_000;
+
+    private PrometheusExport() {}
+
+    /** Returns the values of one metric for a group, by their labels. */
+    @FunctionalInterface
+    private interface Values {
+        Map<Labels, Double> of(LiveMetrics live, String group);
+    }
+
+    /** Names and values of the labels that differ within a group. */
+    private record Labels(List<String> namesAndValues) implements Comparable<Labels> {
+
+        static Labels of(String... namesAndValues) {
+            return new Labels(List.of(namesAndValues));
+        }
+
+        @Override
+        public int compareTo(Labels other) {
+            return String.join("\n", namesAndValues).compareTo(String.join("\n", other.namesAndValues));
+        }
+    }
+
+    /** A metric in the export. */
+    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+    enum Family {
+        RECORDS_CONSUMED(
+                "records_consumed_total",
+                "Records that a source node has read from a topic.",
+                totals(Direction.CONSUMED, ApplicationMetrics.Total::records)),
+        RECORDS_PRODUCED(
+                "records_produced_total",
+                "Records that a sink node has written to a topic.",
+                totals(Direction.PRODUCED, ApplicationMetrics.Total::records)),
+        BYTES_CONSUMED(
+                "bytes_consumed_total",
+                "Bytes that a source node has read from a topic.",
+                totals(Direction.CONSUMED, ApplicationMetrics.Total::bytes)),
+        BYTES_PRODUCED(
+                "bytes_produced_total",
+                "Bytes that a sink node has written to a topic.",
+                totals(Direction.PRODUCED, ApplicationMetrics.Total::bytes)),
+        LAG(
+                "lag_records",
+                "Records in a topic that the application has not read yet.",
+                sum(ApplicationMetrics::lags, lag -> Labels.of("topic", lag.topic()), lag -> lag.records())),
+        LATENCY(
+                "latency_seconds",
+                "Longest time from the timestamp of a record until a node has processed it, during the last minute.",
+                merged(
+                        ApplicationMetrics::latencies,
+                        latency -> Labels.of("node", latency.node()),
+                        latency -> latency.max() / MILLIS_PER_SECOND,
+                        Math::max)),
+        RESTORE_REMAINING(
+                "restore_remaining_records",
+                "Records that are left to restore in all tasks.",
+                sum(
+                        ApplicationMetrics::tasks,
+                        task -> Labels.of(),
+                        task -> task.restoreRemaining().orElse(0))),
+        DROPPED(
+                "dropped_records_per_minute",
+                "Records that were dropped during the last minute.",
+                sum(
+                        ApplicationMetrics::tasks,
+                        task -> Labels.of(),
+                        task -> task.droppedPerMinute().orElse(0))),
+        STORE_KEYS(
+                "store_keys",
+                "Estimated number of keys in a state store, without its standby copies.",
+                sum(ApplicationMetrics::stores, store -> Labels.of("store", store.store()), store -> store.keys())),
+        THREADS(
+                "threads",
+                "Stream threads by state.",
+                sum(
+                        metrics -> metrics.threads().stream()
+                                .flatMap(thread -> thread.state().stream())
+                                .toList(),
+                        state -> Labels.of("state", state.name().toLowerCase(Locale.ROOT)),
+                        state -> 1));
+
+        private final String metric;
+        private final String help;
+        private final Values values;
+
+        Family(String name, String help, Values values) {
+            this.metric = "topoxy_application_" + name;
+            this.help = help;
+            this.values = values;
+        }
+
+        String metric() {
+            return metric;
+        }
+
+        private static Values totals(Direction direction, ToLongFunction<ApplicationMetrics.Total> value) {
+            return (live, group) -> {
+                Map<Labels, Double> values = new TreeMap<>();
+                for (ApplicationMetrics.Total total : live.totals(group)) {
+                    if (total.direction() == direction) {
+                        values.merge(
+                                Labels.of("topic", total.topic(), "node", total.node()),
+                                (double) value.applyAsLong(total),
+                                Double::sum);
+                    }
+                }
+                return values;
+            };
+        }
+
+        private static <T> Values sum(
+                Function<ApplicationMetrics, List<T>> items, Function<T, Labels> labels, ToDoubleFunction<T> value) {
+            return merged(items, labels, value, Double::sum);
+        }
+
+        private static <T> Values merged(
+                Function<ApplicationMetrics, List<T>> items,
+                Function<T, Labels> labels,
+                ToDoubleFunction<T> value,
+                BinaryOperator<Double> merge) {
+            return (live, group) -> {
+                Map<Labels, Double> values = new TreeMap<>();
+                live.receivedHere(group)
+                        .ifPresent(metrics -> items.apply(metrics)
+                                .forEach(item -> values.merge(labels.apply(item), value.applyAsDouble(item), merge)));
+                return values;
+            };
+        }
+    }
+
+    /** Writes the metrics of all clusters. */
+    public static void write(Collection<Applications> clusters, TextOutput out) {
+        for (Family family : Family.values()) {
+            String type = family.metric.endsWith("_total") ? "counter" : "gauge";
+            out.append("# HELP " + family.metric + " " + family.help + "\n");
+            out.append("# TYPE " + family.metric + " " + type + "\n");
+            for (Applications cluster : clusters) {
+                List<String> groups = new ArrayList<>(cluster.metrics().groupIds());
+                groups.sort(null);
+                for (String group : groups) {
+                    family.values
+                            .of(cluster.metrics(), group)
+                            .forEach((labels, value) ->
+                                    write(family, cluster.groups().cluster(), group, labels, value, out));
+                }
+            }
+        }
+    }
+
+    private static void write(
+            Family family, String cluster, String group, Labels labels, double value, TextOutput out) {
+        out.append(family.metric + "{cluster=\"" + escaped(cluster) + "\",group=\"" + escaped(group) + '"');
+        for (int i = 0; i < labels.namesAndValues.size(); i += 2) {
+            out.append("," + labels.namesAndValues.get(i) + "=\"" + escaped(labels.namesAndValues.get(i + 1)) + '"');
+        }
+        out.append("} " + value + "\n");
+    }
+
+    private static String escaped(String value) {
+        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+}

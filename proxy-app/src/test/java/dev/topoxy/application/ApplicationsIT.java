@@ -1,0 +1,155 @@
+package dev.topoxy.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.app.cli.Command;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
+import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.StreamsAppProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares what Topoxy shows of an application with what Kafka reports, while its instances come and go. */
+@Tag("long")
+class ApplicationsIT {
+
+    private static final String APPLICATION = "watched";
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    private final ShownApplication shown = new ShownApplication(FreePorts.one(), APPLICATION);
+
+    @TempDir
+    Path directory;
+
+    private void awaitSameAsBroker(Admin kafka, int members) {
+        Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            assertThat(shown.members()).hasSize(members).isEqualTo(ShownApplication.members(kafka, APPLICATION));
+            assertThat(shown.members().values()).noneMatch(Set::isEmpty);
+        });
+    }
+
+    /** Waits until a rebalance has this cause and none of its tasks stands still, and returns it. */
+    private JsonNode awaitRebalance(String cause) {
+        return Awaitility.await(cause)
+                .atMost(AWAIT_TIMEOUT)
+                .until(
+                        () -> rebalance(cause),
+                        found -> found.path("interruptions").size() > 0 && hasEnded(found));
+    }
+
+    private JsonNode rebalance(String cause) throws Exception {
+        for (JsonNode each : shown.details().path("rebalances")) {
+            if (each.path("cause").asText().equals(cause)) {
+                return each;
+            }
+        }
+        return MAPPER.createObjectNode();
+    }
+
+    private static boolean hasEnded(JsonNode rebalance) {
+        return StreamSupport.stream(rebalance.path("interruptions").spliterator(), false)
+                .allMatch(each -> each.has("to"));
+    }
+
+    private static Duration longestStandstill(JsonNode rebalance) {
+        return StreamSupport.stream(rebalance.path("interruptions").spliterator(), false)
+                .map(each -> Duration.between(
+                        Instant.parse(each.path("from").asText()),
+                        Instant.parse(each.path("to").asText())))
+                .max(Duration::compareTo)
+                .orElseThrow();
+    }
+
+    private static Duration since(Instant start) {
+        return Duration.between(start, Instant.now());
+    }
+
+    @Test
+    void members_tasks_and_rebalances_are_those_of_the_broker() throws Exception {
+        // Killed members are removed after 12 s. Brokers do not allow less than 45 s by default.
+        KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withProperty("group.streams.min.session.timeout.ms", "12000")
+                .withProperty("group.streams.session.timeout.ms", "12000")
+                .withProperty("group.streams.min.heartbeat.interval.ms", "1000")
+                .withProperty("group.streams.heartbeat.interval.ms", "1000"));
+        StreamsApp.Setup direct = StreamsApp.Setup.of(cluster.bootstrap(), APPLICATION);
+        cluster.createTopics(4, direct.topics().all().toArray(String[]::new));
+        try (ProxyProcess proxy = ProxyProcess.inFrontOf(
+                        cluster.bootstrap(), directory.resolve("proxy.log"), "--admin-listen", shown.admin());
+                Admin kafka = cluster.admin();
+                StreamsApp stays = StreamsApp.start(StreamsApp.Setup.of(proxy.bootstrap(), APPLICATION));
+                StreamsAppProcess killed = StreamsAppProcess.start(
+                        KafkaArtifacts.V4_3,
+                        proxy.bootstrap(),
+                        APPLICATION,
+                        Map.of("client.id", "victim"),
+                        directory.resolve("app.log"))) {
+            Instant started = Instant.now();
+            StreamsApp closed = StreamsApp.start(stays.setup().withSetting("client.id", "leaver"));
+            try {
+                awaitSameAsBroker(kafka, 3);
+            } finally {
+                closed.close();
+            }
+            JsonNode left = awaitRebalance("left");
+            assertThat(left.path("text").asText()).isEqualTo("leaver left.");
+            assertThat(longestStandstill(left)).isBetween(Duration.ofMillis(1), since(started));
+            awaitSameAsBroker(kafka, 2);
+
+            killed.jvm().kill9();
+            JsonNode timedOut = awaitRebalance("timed_out");
+            assertThat(timedOut.path("text").asText()).startsWith("victim disappeared.");
+            assertThat(longestStandstill(timedOut)).isBetween(Duration.ofSeconds(5), since(started));
+            awaitSameAsBroker(kafka, 1);
+
+            stays.produce(100);
+            Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .until(() -> shown.details().has("lag")
+                            && shown.details()
+                                    .path("problems")
+                                    .findValuesAsText("kind")
+                                    .equals(List.of("member_removed")));
+            JsonNode top = MAPPER.readTree(Command.named("top")
+                    .orElseThrow()
+                    .run(List.of("--once", "--format", "json", "--admin", "http://" + shown.admin()), Map.of()));
+            JsonNode application = top.at("/applications/0");
+            assertThat(application.path("application").asText()).isEqualTo(APPLICATION);
+            assertThat(application.at("/tasks/total").asInt()).isEqualTo(8);
+            assertThat(application.path("problems")).hasSize(1);
+            assertThat(application.at("/problems/0/kind").asText()).isEqualTo("member_removed");
+
+            Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(shown.exported())
+                            .containsPattern(
+                                    "topoxy_application_records_consumed_total\\{.*group=\"watched\".*} 100\\b")
+                            .contains("topoxy_application_lag_records{")
+                            .doesNotContain("StreamThread"));
+
+            proxy.restart();
+            awaitSameAsBroker(kafka, 1);
+            Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .until(() -> shown.details().at("/instances/total").asInt() == 1);
+        }
+    }
+}

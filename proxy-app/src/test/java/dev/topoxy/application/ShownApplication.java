@@ -1,0 +1,79 @@
+package dev.topoxy.application;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
+
+/** An application as the API of one proxy shows it. */
+final class ShownApplication {
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private final String admin;
+    private final String name;
+
+    ShownApplication(int adminPort, String name) {
+        this.admin = "127.0.0.1:" + adminPort;
+        this.name = name;
+    }
+
+    /** Returns the address of the admin port. */
+    String admin() {
+        return admin;
+    }
+
+    JsonNode details() throws IOException, InterruptedException {
+        return MAPPER.readTree(get("/api/v1/clusters/main/applications/" + name));
+    }
+
+    /** Returns the live metrics of all applications in the Prometheus format. */
+    String exported() throws IOException, InterruptedException {
+        return get("/metrics/applications");
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        URI address = URI.create("http://" + admin + path);
+        return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    /** Returns the active tasks of each member. */
+    Map<String, Set<String>> members() throws IOException, InterruptedException {
+        Map<String, Set<String>> members = new TreeMap<>();
+        for (JsonNode member : details().path("members")) {
+            Set<String> tasks = new TreeSet<>();
+            member.path("active").forEach(task -> tasks.add(task.asText()));
+            members.put(member.path("member").asText(), tasks);
+        }
+        return members;
+    }
+
+    /** Returns the active tasks of each member, as the broker reports them. */
+    static Map<String, Set<String>> members(Admin kafka, String application) throws Exception {
+        Map<String, Set<String>> members = new TreeMap<>();
+        StreamsGroupDescription group = Objects.requireNonNull(
+                kafka.describeStreamsGroups(List.of(application)).all().get().get(application));
+        group.members().forEach(member -> {
+            Set<String> tasks = new TreeSet<>();
+            member.assignment()
+                    .activeTasks()
+                    .forEach(each ->
+                            each.partitions().forEach(partition -> tasks.add(each.subtopologyId() + "_" + partition)));
+            members.put(member.memberId(), tasks);
+        });
+        return members;
+    }
+}

@@ -1,9 +1,0 @@
-package dev.topoxy.filters;
-
-/** Which clients may read a description, which contains topic names. */
-public enum DescribeTopics {
-    /** Clients that may describe the group, as in Kafka 4.4. */
-    GROUP,
-    /** Clients that may describe the group and every topic in the description. */
-    AUTHORIZED
-}

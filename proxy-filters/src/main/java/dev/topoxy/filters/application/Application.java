@@ -1,0 +1,229 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
+import dev.topoxy.filters.telemetry.MetricsHistory;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.diff.Rejection;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
+ *
+ * @param name consumer group, which is the {@code application.id} of a Streams application
+ * @param membership members that send Streams heartbeats through this proxy
+ * @param reported metrics of the clients, if they report any
+ * @param history metrics of the last hour
+ * @param deployment new version with a changed topology that waits or has failed
+ */
+public record Application(
+        String name,
+        Instant time,
+        Membership membership,
+        Optional<ApplicationMetrics> reported,
+        Optional<MetricsHistory> history,
+        Optional<Deployment> deployment) {
+
+    private static final ApplicationMetrics NO_METRICS =
+            new ApplicationMetrics(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+    /** Returns the reported metrics, or empty lists if there are none. */
+    public ApplicationMetrics metrics() {
+        return reported.orElse(NO_METRICS);
+    }
+
+    /**
+     * Returns a short account of the losses that the new version was rejected for. Returns empty if it was rejected for
+     * another reason, even if it has losses that the settings allow.
+     */
+    public Optional<Rejection> rejection() {
+        return deployment
+                .filter(each -> each.state() == Deployment.State.REFUSED)
+                .flatMap(refused -> Rejection.of(name, refused.consequences())
+                        .filter(rejection -> refused.reason().orElse("").contains(rejection.cause())));
+    }
+
+    /** Returns whether Kafka Streams created the topic for this application. */
+    public boolean isInternal(String topic) {
+        return topic.startsWith(name + "-") && InternalTopics.looksInternal(topic);
+    }
+
+    /** Returns the records per second that flow between the application and its external topics. */
+    public OptionalDouble recordsPerSecond(Direction direction) {
+        return rate(flow -> flow.direction() == direction && !isInternal(flow.topic()));
+    }
+
+    /** Returns the records per second that the application reads, also from internal topics. */
+    OptionalDouble consumedPerSecond() {
+        return rate(flow -> flow.direction() == Direction.CONSUMED);
+    }
+
+    /** Returns the records per second of the matching flows, or empty if none is known. */
+    public OptionalDouble rate(Predicate<Flow> filter) {
+        DoubleSummaryStatistics rates = metrics().flows().stream()
+                .filter(filter)
+                .flatMapToDouble(flow -> flow.records().stream())
+                .summaryStatistics();
+        return rates.getCount() == 0 ? OptionalDouble.empty() : OptionalDouble.of(rates.getSum());
+    }
+
+    /** Returns the records that wait in all input topics, including internal ones. */
+    public OptionalLong lag() {
+        List<Lag> lags = metrics().lags();
+        return lags.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(lags.stream().mapToLong(Lag::records).sum());
+    }
+
+    /** Returns the highest recent end-to-end latency of a source or sink, in milliseconds. */
+    public OptionalDouble oldestRecord() {
+        return metrics().latencies().stream().mapToDouble(Latency::max).max();
+    }
+
+    /** Returns the change of the lag per minute. */
+    public OptionalDouble lagPerMinute() {
+        return history.map(known -> new Series(known.lag(), known.interval()).changePerMinute())
+                .orElse(OptionalDouble.empty());
+    }
+
+    /**
+     * Returns the active tasks with the ids of their members, sorted. Tasks without a member have an empty id. Without
+     * Streams heartbeats, the tasks are those for which clients report metrics.
+     */
+    public SortedMap<String, String> activeTasks() {
+        SortedMap<String, String> tasks = new TreeMap<>(Tasks.BY_ID);
+        waitingTasks().forEach(task -> tasks.put(task, ""));
+        membership.members().forEach(member -> member.active().forEach(task -> tasks.put(task, member.id())));
+        if (tasks.isEmpty() && membership.members().isEmpty()) {
+            metrics().tasks().forEach(task -> tasks.put(task.task(), task.memberId()));
+        }
+        return tasks;
+    }
+
+    /**
+     * Returns whether other proxies see a part of the application. If the number of instances is unknown, the
+     * tasks show it: those of a subtopology are numbered without gaps, so members elsewhere must have the missing ones.
+     */
+    public boolean isPartial() {
+        if (membership.processes().isPresent()) {
+            return !membership.members().isEmpty()
+                    && instances() < membership.processes().getAsInt();
+        }
+        Map<String, List<String>> partitions = activeTasks().keySet().stream()
+                .collect(Collectors.groupingBy(
+                        Tasks::subtopology, Collectors.mapping(Tasks::partition, Collectors.toList())));
+        return partitions.values().stream()
+                .anyMatch(known -> !known.get(known.size() - 1).equals(String.valueOf(known.size() - 1)));
+    }
+
+    /** Returns the tasks that no member runs. */
+    public Set<String> waitingTasks() {
+        return interruptions()
+                .filter(interruption -> interruption.reason() == Reason.MOVED)
+                .flatMap(interruption -> interruption.tasks().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the interruptions of tasks that have not ended. */
+    Stream<Interruption> interruptions() {
+        return membership.rebalances().stream()
+                .flatMap(rebalance -> rebalance.interruptions().stream())
+                .filter(interruption -> interruption.to().isEmpty());
+    }
+
+    /** Returns the tasks that restore their state, by id. */
+    public Map<String, Task> restoringTasks() {
+        return metrics().tasks().stream()
+                .filter(task -> task.restoreRemaining().orElse(0) > 0)
+                .collect(Collectors.toMap(Task::task, task -> task, (one, other) -> one));
+    }
+
+    /**
+     * Returns the number of application instances that this proxy sees. Plain consumers are counted separately, because
+     * their default client ids are the same in each process.
+     */
+    public int instances() {
+        List<Member> members = membership.members();
+        return (int)
+                (members.isEmpty()
+                        ? metrics().threads().stream()
+                                .map(thread -> Member.thread(thread.clientId()).isPresent()
+                                        ? Member.instance(thread.clientId())
+                                        : thread.memberId())
+                                .distinct()
+                                .count()
+                        : members.stream()
+                                .map(member ->
+                                        member.processId().orElseGet(() -> member.instance() + " " + member.address()))
+                                .distinct()
+                                .count());
+    }
+
+    /** Returns the name of the application instance that a member belongs to, if the member is known. */
+    Optional<String> instanceOf(String memberId) {
+        return Stream.concat(
+                        membership.members().stream()
+                                .filter(member -> member.id().equals(memberId))
+                                .map(Member::clientId),
+                        metrics().threads().stream()
+                                .filter(thread -> thread.memberId().equals(memberId))
+                                .map(ApplicationMetrics.StreamThread::clientId))
+                .findFirst()
+                .map(Member::instance);
+    }
+
+    /** Returns the task that reads a partition, if it is known which subtopology reads the topic. */
+    public Optional<String> taskOf(String topic, int partition) {
+        return metrics().flows().stream()
+                .filter(flow -> flow.direction() == Direction.CONSUMED
+                        && flow.topic().equals(topic)
+                        && !flow.task().isEmpty())
+                .findFirst()
+                .map(flow -> Tasks.subtopology(flow.task()) + "_" + partition);
+    }
+
+    /** Returns a sentence that says what happened in a rebalance. */
+    public String describe(Rebalance rebalance) {
+        String instances = HumanReadable.names(rebalance.instances());
+        return switch (rebalance.cause()) {
+            case JOINED -> instances + (hadLeft(rebalance) ? " came back." : " joined.");
+            case LEFT -> instances + " left.";
+            case TIMED_OUT -> instances + " disappeared. The broker received no heartbeats.";
+            case ASSIGNMENT -> "The broker moved tasks between members.";
+        };
+    }
+
+    /**
+     * Returns whether one of the members left the group before. A thread that was too slow to poll leaves and returns.
+     */
+    private boolean hadLeft(Rebalance joined) {
+        return membership.rebalances().stream()
+                .filter(earlier -> earlier.number() < joined.number() && earlier.cause() != Cause.JOINED)
+                .anyMatch(earlier -> !Collections.disjoint(earlier.members(), joined.members()));
+    }
+}

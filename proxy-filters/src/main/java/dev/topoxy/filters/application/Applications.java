@@ -1,0 +1,225 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.core.memory.EvictingMap;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.application.Problem.Kind;
+import dev.topoxy.filters.application.Problem.Severity;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.telemetry.LiveMetrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The applications of one cluster and their problems. Combines what clients report with what their heartbeats and
+ * descriptions show. Thread-safe.
+ */
+public final class Applications {
+
+    /** Time between two calls of {@link #diagnose}. */
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private static final Duration EXPIRY = Duration.ofHours(1);
+
+    /** Time until the first metrics of a new client arrive. */
+    private static final Duration FIRST_METRICS = Duration.ofSeconds(30);
+
+    /** Heap size of an entry in a list. */
+    private static final int ENTRY_BYTES = 100;
+
+    private final GroupCatalog groups;
+    private final Fleet fleet;
+    private final LiveMetrics metrics;
+    private final InstantSource clock;
+    private final EvictingMap<String, ProblemHistory> problems;
+
+    /** How an application is doing, most urgent first. */
+    public enum Status {
+        CRITICAL,
+        WARNING,
+        RESTORING,
+        /** No problem is known, but the clients report no metrics. */
+        UNKNOWN,
+        HEALTHY
+    }
+
+    /** An application in a list. */
+    public record Entry(String name, Status status) {}
+
+    /**
+     * Creates the applications of a cluster. {@link #diagnose} finds their problems.
+     *
+     * @param groups groups and stored descriptions of the cluster
+     * @param fleet members of the groups
+     * @param metrics metrics that clients report
+     */
+    public Applications(GroupCatalog groups, Fleet fleet, LiveMetrics metrics, InstantSource clock) {
+        this.groups = groups;
+        this.fleet = fleet;
+        this.metrics = metrics;
+        this.clock = clock;
+        this.problems = new EvictingMap<>(
+                HeapShare.of(HeapOwner.GROUPS), (name, history) -> history.bytes(), EXPIRY, System::nanoTime);
+    }
+
+    /** Returns the stored descriptions of the cluster. */
+    public GroupCatalog groups() {
+        return groups;
+    }
+
+    /** Returns the metrics that clients report. */
+    public LiveMetrics metrics() {
+        return metrics;
+    }
+
+    /** Looks for problems in all applications. Must be called at regular intervals. May block to read descriptions. */
+    public void diagnose() {
+        Set<String> names = new HashSet<>(metrics.groupIds());
+        names.addAll(fleet.groupIds());
+        try (Lineage lineage = new Lineage(groups, metrics, names)) {
+            names.forEach(name -> diagnose(name, lineage));
+        }
+        problems.entries().stream()
+                .map(Map.Entry::getKey)
+                .filter(name -> !names.contains(name))
+                .forEach(problems::remove);
+    }
+
+    private void diagnose(String name, Lineage lineage) {
+        Application application = application(name);
+        ProblemHistory before = Optional.ofNullable(problems.get(name)).orElse(ProblemHistory.NONE);
+        List<Problem> found = Diagnosis.of(application).stream()
+                .map(problem -> problem.kind().delaysOthers()
+                        ? problem.affecting(before.find(problem)
+                                .map(entry -> entry.problem().affects())
+                                .orElseGet(() -> lineage.affectedBy(name)))
+                        : problem)
+                .toList();
+        ProblemHistory after = before.after(found, application.time());
+        if (after.entries().isEmpty()) {
+            problems.remove(name);
+        } else {
+            problems.compute(name, old -> after);
+        }
+        if (application.reported().isPresent()) {
+            Map<String, Reason> restoring = new HashMap<>();
+            application.restoringTasks().keySet().forEach(task -> restoring.put(task, Reason.RESTORING));
+            found.stream()
+                    .filter(problem -> problem.kind() == Kind.RESTORE_STUCK)
+                    .forEach(problem -> restoring.put(problem.subject(), Reason.STUCK));
+            fleet.groups().restoring(name, restoring);
+        }
+    }
+
+    /**
+     * Returns all applications, most urgent first. Does not block.
+     *
+     * @param memory reservation for the list
+     */
+    public List<Entry> list(HeapReservation memory) {
+        Set<String> reporting = new HashSet<>(metrics.groupIds());
+        Set<String> names = new TreeSet<>(groups.ids(memory));
+        names.addAll(reporting);
+        names.addAll(fleet.groupIds());
+        memory.acquire((long) ENTRY_BYTES * names.size());
+        return names.stream()
+                .map(name -> new Entry(name, status(name, reporting.contains(name))))
+                .sorted(Comparator.comparing(Entry::status))
+                .toList();
+    }
+
+    private Status status(String name, boolean reports) {
+        Severity worst = problems(name).stream()
+                .map(problem -> problem.kind().severity())
+                .findFirst()
+                .orElse(Severity.INFO);
+        return switch (worst) {
+            case CRITICAL -> Status.CRITICAL;
+            case WARNING -> Status.WARNING;
+            case RESTORING -> Status.RESTORING;
+            case INFO -> reports ? Status.HEALTHY : Status.UNKNOWN;
+        };
+    }
+
+    /** Returns the status of an application. */
+    public Status status(Application application) {
+        return status(application.name(), application.reported().isPresent());
+    }
+
+    /** Returns the problems of an application, most urgent first. */
+    public List<Problem> problems(String name) {
+        return Optional.ofNullable(problems.get(name))
+                .map(ProblemHistory::reported)
+                .orElse(List.of());
+    }
+
+    /** Returns an application, if it is known. Does not block. */
+    public Optional<Application> find(String name) {
+        Application application = application(name);
+        return application.reported().isPresent()
+                        || !application.membership().equals(Membership.NONE)
+                        || groups.group(name).isPresent()
+                ? Optional.of(application)
+                : Optional.empty();
+    }
+
+    private Application application(String name) {
+        return new Application(
+                name,
+                clock.instant().truncatedTo(ChronoUnit.SECONDS),
+                fleet.membership(name),
+                metrics.current(name),
+                metrics.history(name),
+                groups.deployment(name));
+    }
+
+    /** Returns why the clients of an application report no metrics, or empty if they do. */
+    public Optional<String> whyNoMetrics(Application application) {
+        if (application.reported().isPresent()) {
+            return Optional.empty();
+        }
+        if (application.membership().members().isEmpty()) {
+            return Optional.of("No instance sends heartbeats through this proxy.");
+        }
+        if (metrics == LiveMetrics.NONE) {
+            return Optional.of("Topoxy does not request metrics from the clients of this cluster.");
+        }
+        Instant justNow = application.time().minus(FIRST_METRICS);
+        Stream<Instant> joined = application.membership().rebalances().stream()
+                .filter(rebalance -> rebalance.cause() == Cause.JOINED)
+                .map(Rebalance::time);
+        Stream<Instant> seen = groups.group(application.name()).flatMap(Group::firstSeen).stream();
+        boolean started = Stream.concat(joined, seen).anyMatch(justNow::isBefore);
+        return Optional.of(
+                started
+                        ? "The first metrics arrive about 20 s after the start."
+                        : "The clients have `enable.metrics.push=false`, or started before Topoxy offered metrics."
+                                + " Restart them, unless the brokers collect the metrics themselves.");
+    }
+
+    /** Returns the number of reported problems of each kind that occurs. */
+    public Map<Kind, Integer> problemCounts() {
+        Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+        problems.entries()
+                .forEach(entry ->
+                        entry.getValue().reported().forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum)));
+        return counts;
+    }
+}

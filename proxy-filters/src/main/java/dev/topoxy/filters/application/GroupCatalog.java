@@ -1,0 +1,288 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.topology.DescriptionHeapSize;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Streams groups of one cluster: those that this proxy has seen, and those with a stored description. Descriptions
+ * are read on request, one at a time. Only summaries of them are cached. Thread-safe.
+ */
+public final class GroupCatalog {
+
+    private static final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(GroupCatalog.class), Duration.ofMinutes(1));
+
+    /** Heap size of the references to an id in a list and in a sorted copy of it. */
+    private static final int ID_BYTES = 24;
+
+    /** Heap for a description and for a response that is made from it, per byte of its stored form. */
+    private static final int HEAP_PER_JSON_BYTE = 6;
+
+    /** Limits reading to one description at a time. Its memory size is unknown until it has been read. */
+    private static final Object READING = new Object();
+
+    private final String cluster;
+    private final GroupRegistry registry;
+    private final Optional<TopologyHistory> history;
+    private final Function<String, Optional<Deployment>> deployments;
+    private final Function<String, TopologyChanges> allowedChanges;
+    private final TopologySummaryCache cache;
+    private final InstantSource clock;
+
+    public GroupCatalog(
+            String cluster,
+            GroupRegistry registry,
+            Optional<TopologyHistory> history,
+            Function<String, Optional<Deployment>> deployments,
+            Function<String, TopologyChanges> allowedChanges,
+            TopologySummaryCache cache,
+            InstantSource clock) {
+        this.cluster = cluster;
+        this.registry = registry;
+        this.history = history;
+        this.deployments = deployments;
+        this.allowedChanges = allowedChanges;
+        this.cache = cache;
+        this.clock = clock;
+    }
+
+    public String cluster() {
+        return cluster;
+    }
+
+    /** Returns whether the plugin is a store whose content can be shown. */
+    public boolean hasHistory() {
+        return history.isPresent();
+    }
+
+    /** Returns whether the store has read all of its data. Does not block. */
+    public boolean isLoaded() {
+        return history.map(TopologyHistory::isLoaded).orElse(true);
+    }
+
+    /** Returns how far the store lags behind its source, if it has one. Does not block. */
+    public Optional<TopologyHistory.Lag> lag() {
+        return history.flatMap(TopologyHistory::lag);
+    }
+
+    /**
+     * Returns the ids of all groups, sorted. Does not block.
+     *
+     * @param memory reservation for the list
+     */
+    public List<String> ids(HeapReservation memory) {
+        memory.acquire((long) ID_BYTES * (registry.size() + storedCount()));
+        return Stream.concat(registry.view().map(GroupView::groupId), unseen())
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the number of groups in each state. Does not block. */
+    public Map<DescriptionState, Integer> counts() {
+        Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
+        registry.view()
+                .forEach(view -> counts.merge(state(Optional.of(view), summary(view.groupId())), 1, Integer::sum));
+        counts.merge(DescriptionState.STORED, (int) unseen().count(), Integer::sum);
+        return counts;
+    }
+
+    /** Returns the number of groups with a stored description. Does not block. */
+    public int storedCount() {
+        return stored().size();
+    }
+
+    /** Returns a group, if it is known. Does not block. */
+    public Optional<Group> group(String id) {
+        Optional<GroupView> view = registry.view(id);
+        Optional<GroupSummary> summary = summary(id);
+        if (view.isEmpty() && summary.isEmpty()) {
+            return Optional.empty();
+        }
+        DescriptionState state = state(view, summary);
+        return Optional.of(new Group(
+                id,
+                state,
+                view.flatMap(GroupView::rejection)
+                        .map(rejection -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
+                                : rejection)
+                        .orElse(state.text()),
+                summary.map(kept -> kept.id().toString())
+                        .or(() -> view.flatMap(GroupView::topology)
+                                .map(topology -> topology.id().toString())),
+                view.flatMap(GroupView::topology).map(topology -> topology.epoch()),
+                view.map(GroupView::firstSeen).map(this::ago),
+                view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
+                view.map(GroupView::members).orElse(0),
+                view.flatMap(GroupView::partialTopology)));
+    }
+
+    /** Returns why the latest description of a group was rejected, if it was. Does not block. */
+    public Optional<String> rejection(String id) {
+        return registry.view(id).flatMap(GroupView::rejection);
+    }
+
+    /** Returns the new version of a group that waits to be deployed or has failed, if there is one. Does not block. */
+    public Optional<Deployment> deployment(String id) {
+        return deployments.apply(id);
+    }
+
+    /** Returns which changed topologies may be deployed in a group now. Does not block. */
+    public TopologyChanges allowedChanges(String id) {
+        return allowedChanges.apply(id);
+    }
+
+    private Collection<String> stored() {
+        return history.map(TopologyHistory::groups).orElse(List.of());
+    }
+
+    /** Returns the stored groups that this proxy has not seen. */
+    private Stream<String> unseen() {
+        return stored().stream().filter(id -> registry.view(id).isEmpty());
+    }
+
+    /** Returns what the store knows about a group without reading its descriptions. Does not block. */
+    public Optional<GroupSummary> summary(String id) {
+        return history.flatMap(kept -> kept.summary(id));
+    }
+
+    /**
+     * Returns the state of a group. The state is {@code STORED} only if the stored description belongs to the group's
+     * current topology.
+     */
+    private static DescriptionState state(Optional<GroupView> view, Optional<GroupSummary> summary) {
+        boolean current = summary.isPresent()
+                && view.flatMap(GroupView::topology)
+                        .map(topology -> topology.id().equals(summary.get().baseId()))
+                        .orElse(true);
+        if (current) {
+            return DescriptionState.STORED;
+        }
+        if (view.flatMap(GroupView::rejection).isPresent()) {
+            return DescriptionState.REFUSED;
+        }
+        if (view.flatMap(GroupView::sinceRequest).isPresent()) {
+            return DescriptionState.REQUESTED;
+        }
+        return view.map(GroupView::canPush).orElse(false)
+                        || view.flatMap(GroupView::partialTopology).isEmpty()
+                ? DescriptionState.NOT_REQUESTED
+                : DescriptionState.PARTIAL;
+    }
+
+    private Instant ago(Duration duration) {
+        return clock.instant().minus(duration).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /**
+     * Applies a function to the summary of the group's newest description. May block while the description is read.
+     * Returns empty if no description is stored, or if the store is still being read.
+     *
+     * @param function function that should return only a small part of the summary, whose memory is not reserved
+     *     afterwards
+     * @throws NotAvailableException if the description cannot be read
+     * @throws HeapShareFullException if there is too little memory to read it
+     */
+    public <T> Optional<T> withSummary(String id, Function<TopologySummary, T> function) {
+        Optional<GroupSummary> summary = isLoaded() ? summary(id) : Optional.empty();
+        if (summary.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<TopologySummary> cached = cache.find(cluster, id, summary.get().digest());
+        if (cached.isPresent()) {
+            return cached.map(function);
+        }
+        try (HeapReservation memory = new HeapReservation(cache.share())) {
+            return document(id).map(document -> {
+                TopologySummary created = TopologySummary.of(document, description(document.current(), memory));
+                memory.shrinkTo(created.heapBytes());
+                cache.put(cluster, id, created);
+                return function.apply(created);
+            });
+        }
+    }
+
+    /**
+     * Returns the stored descriptions of a group, or empty if there are none. May block while they are read.
+     *
+     * @throws NotAvailableException if they cannot be read
+     */
+    public Optional<GroupDocument> document(String id) {
+        if (!isLoaded()) {
+            throw new NotAvailableException("The store is still being read. Try again in a moment.", true);
+        }
+        try {
+            return history.flatMap(kept -> kept.document(id));
+        } catch (RuntimeException e) {
+            throw failed(e);
+        }
+    }
+
+    /**
+     * Returns the description of a version. May block while it is decompressed.
+     *
+     * @param memory reservation for the description
+     * @throws NotAvailableException if it cannot be decompressed, or if it is large and the admin port is throttled
+     * @throws HeapShareFullException if there is too little memory for it
+     */
+    public StreamsGroupTopologyDescription description(DescriptionVersion version, HeapReservation memory) {
+        if (!Throttle.ofJvm()
+                .tryAcquire(
+                        "the admin port", HEAP_PER_JSON_BYTE * version.packed().jsonBytes())) {
+            throw new NotAvailableException(
+                    "Requests for large topologies are throttled. Try again in a moment, or raise -Xmx.", true);
+        }
+        synchronized (READING) {
+            StreamsGroupTopologyDescription description;
+            try {
+                description = version.description();
+            } catch (RuntimeException e) {
+                throw failed(e);
+            }
+            memory.acquire(DescriptionHeapSize.of(description));
+            return description;
+        }
+    }
+
+    private NotAvailableException failed(RuntimeException failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof StoreFullException || cause instanceof TopologyDescriptionTooLargeException) {
+            return new NotAvailableException(String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
+        }
+        if (cause instanceof TimeoutException || cause instanceof RetriableException) {
+            return new NotAvailableException("The store is not responding. Try again in a moment.", true);
+        }
+        warnings.warn(cluster, "A stored description of cluster {} cannot be read", cluster, cause);
+        return new NotAvailableException("The stored description cannot be read. See the proxy log.", false);
+    }
+}

@@ -1,0 +1,105 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.telemetry.LiveMetrics;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The topics that applications read and write, from their stored descriptions and from the metrics of their clients.
+ * They are collected once, when they are first needed, because an outage affects many applications at the same time.
+ * Not thread-safe.
+ */
+final class Lineage implements AutoCloseable {
+
+    private static final int MAX_AFFECTED = 20;
+
+    /** Heap size of a topic in the maps, without its name. */
+    private static final int BYTES_PER_TOPIC = 150;
+
+    private final GroupCatalog groups;
+    private final LiveMetrics metrics;
+    private final Collection<String> applications;
+    private final HeapReservation memory = new HeapReservation(HeapShare.of(HeapOwner.ADMIN));
+    private final Map<String, Set<String>> topicsByWriter = new HashMap<>();
+    private final Map<String, Set<String>> readersByTopic = new HashMap<>();
+    private boolean isCollected;
+
+    /** Creates the lineage of the applications with these names. */
+    Lineage(GroupCatalog groups, LiveMetrics metrics, Collection<String> applications) {
+        this.groups = groups;
+        this.metrics = metrics;
+        this.applications = applications;
+        memory.setHeadroom(2);
+    }
+
+    /**
+     * Returns the applications that read the output of an application, directly or through others. Returns the nearest
+     * ones first, up to a limit. The first call may block while descriptions are read.
+     */
+    List<String> affectedBy(String application) {
+        if (!isCollected) {
+            isCollected = true;
+            applications.forEach(this::collect);
+        }
+        Set<String> affected = new LinkedHashSet<>();
+        Deque<String> writers = new ArrayDeque<>(List.of(application));
+        while (!writers.isEmpty()) {
+            for (String topic : topicsByWriter.getOrDefault(writers.remove(), Set.of())) {
+                for (String reader : readersByTopic.getOrDefault(topic, Set.of())) {
+                    if (affected.size() == MAX_AFFECTED) {
+                        return List.copyOf(affected);
+                    }
+                    if (!reader.equals(application) && affected.add(reader)) {
+                        writers.add(reader);
+                    }
+                }
+            }
+        }
+        return List.copyOf(affected);
+    }
+
+    private void collect(String application) {
+        try {
+            metrics.current(application)
+                    .ifPresent(reported ->
+                            reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
+            Optional<TopologySummary> unused = groups.withSummary(application, summary -> {
+                summary.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
+                summary.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
+                return summary;
+            });
+        } catch (NotAvailableException | HeapShareFullException e) {
+            // Without some of its topics, the application may be missing among those that are affected.
+        }
+    }
+
+    private void add(String application, Direction direction, String topic) {
+        boolean isWritten = direction == Direction.PRODUCED;
+        Set<String> known = isWritten
+                ? topicsByWriter.computeIfAbsent(application, first -> new HashSet<>())
+                : readersByTopic.computeIfAbsent(topic, first -> new HashSet<>());
+        if (known.add(isWritten ? topic : application)) {
+            memory.acquire(BYTES_PER_TOPIC + HeapSize.of(topic));
+        }
+    }
+
+    /** Releases the memory for the topics. */
+    @Override
+    public void close() {
+        memory.close();
+    }
+}

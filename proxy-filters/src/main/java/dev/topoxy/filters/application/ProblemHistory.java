@@ -1,0 +1,104 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.application.Problem.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
+ *
+ * @param time time of the last diagnosis
+ */
+record ProblemHistory(List<Entry> entries, Instant time) {
+
+    static final ProblemHistory NONE = new ProblemHistory(List.of(), Instant.EPOCH);
+
+    /** Time for which a past event, such as the end of a thread, is reported. */
+    private static final Duration EVENT_SHOWN = Duration.ofMinutes(30);
+
+    private static final int BYTES_PER_ENTRY = 300;
+
+    ProblemHistory {
+        entries = List.copyOf(entries);
+    }
+
+    /**
+     * A problem.
+     *
+     * @param first time when the problem was first found
+     * @param last time when the problem was last found
+     */
+    record Entry(Problem problem, Instant first, Instant last) {
+
+        private boolean isEvent() {
+            return problem.kind() == Kind.THREAD_DIED;
+        }
+
+        private boolean hasLasted() {
+            return !last.isBefore(first.plus(problem.kind().reportAfter()));
+        }
+
+        private boolean isReported(Instant now) {
+            return hasLasted() && !(isEvent() && now.isAfter(first.plus(EVENT_SHOWN)));
+        }
+
+        private Entry again(Problem found, Instant now) {
+            if (isEvent() && !found.title().equals(problem.title())) {
+                // Another event, such as the end of a second thread.
+                return new Entry(found, now, now);
+            }
+            Instant since = found.since().isBefore(problem.since()) ? found.since() : problem.since();
+            return new Entry(found.startingAt(since), first, now);
+        }
+    }
+
+    /** Returns the history after another diagnosis. */
+    ProblemHistory after(List<Problem> found, Instant now) {
+        List<Entry> next = new ArrayList<>();
+        for (Problem problem : found) {
+            next.add(find(problem).map(entry -> entry.again(problem, now)).orElse(new Entry(problem, now, now)));
+        }
+        for (Entry entry : entries) {
+            boolean gone = found.stream().noneMatch(entry.problem::isSameAs);
+            if (gone
+                    && entry.hasLasted()
+                    && entry.last.plus(entry.problem.kind().keepReportingFor()).isAfter(now)) {
+                next.add(entry);
+            }
+        }
+        return new ProblemHistory(next, now);
+    }
+
+    /** Returns the entry of a problem that was found before. */
+    Optional<Entry> find(Problem problem) {
+        return entries.stream().filter(entry -> entry.problem.isSameAs(problem)).findFirst();
+    }
+
+    /** Returns the problems to report, most urgent first. */
+    List<Problem> reported() {
+        return entries.stream()
+                .filter(entry -> entry.isReported(time))
+                .map(Entry::problem)
+                .sorted(Comparator.comparing((Problem problem) -> problem.kind().severity())
+                        .thenComparing(Problem::kind)
+                        .thenComparing(Problem::since))
+                .toList();
+    }
+
+    /** Returns the heap size, in bytes. */
+    long bytes() {
+        return entries.stream()
+                .map(Entry::problem)
+                .mapToLong(problem -> BYTES_PER_ENTRY
+                        + HeapSize.of(problem.subject())
+                        + HeapSize.of(problem.title())
+                        + HeapSize.of(problem.text())
+                        + problem.affects().stream().mapToLong(HeapSize::of).sum())
+                .sum();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.topoxy.filters.deploy;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Settings for deploying changed topologies under the same application id.
+ *
+ * @param changes the changes that are allowed in groups without a pattern
+ * @param groups the changes that are allowed in some groups, by patterns in which {@code *} stands for any text; of
+ *     several patterns that match, the most specific one applies
+ * @param timeout how long a new version waits for the members of the running version to leave
+ * @param minBrokerVersion the oldest release that any broker of the cluster runs, if the operator has stated it
+ */
+public record TopologyChangeSettings(
+        TopologyChanges changes,
+        Map<String, TopologyChanges> groups,
+        Duration timeout,
+        Optional<KafkaRelease> minBrokerVersion) {
+
+    /** The name of the setting for {@link #changes()}, for messages. */
+    public static final String CHANGES_NAME = "topology.changes";
+
+    /** The name of the setting for {@link #timeout()}, for messages. */
+    public static final String TIMEOUT_NAME = "topology.changes.timeout.ms";
+
+    /** The name of the setting for {@link #minBrokerVersion()}, for messages. */
+    public static final String MIN_BROKER_VERSION_NAME = "topology.changes.min.broker.version";
+
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
+
+    /** Rejects all changes. */
+    public static final TopologyChangeSettings OFF =
+            new TopologyChangeSettings(TopologyChanges.REJECT, Map.of(), DEFAULT_TIMEOUT, Optional.empty());
+
+    /**
+     * Orders patterns by the length of their text without stars, the most specific one last. Their order in the file
+     * does not matter, because Helm sorts the keys of a map.
+     */
+    private static final Comparator<String> BY_SPECIFICITY = Comparator.comparingInt(
+                    (String pattern) -> pattern.replace("*", "").length())
+            .thenComparingInt(pattern -> -pattern.length())
+            .thenComparing(Comparator.naturalOrder());
+
+    public TopologyChangeSettings {
+        groups = Map.copyOf(groups);
+    }
+
+    /** Returns the changes that are allowed in a group. */
+    public TopologyChanges of(String groupId) {
+        return groups.entrySet().stream()
+                .filter(group -> matches(group.getKey(), groupId))
+                .max(Map.Entry.comparingByKey(BY_SPECIFICITY))
+                .map(Map.Entry::getValue)
+                .orElse(changes);
+    }
+
+    /** Returns whether changes are allowed in any group. */
+    public boolean isEnabled() {
+        return changes != TopologyChanges.REJECT
+                || groups.values().stream().anyMatch(allowed -> allowed != TopologyChanges.REJECT);
+    }
+
+    /** Matches each part at its first occurrence, so that the time is linear in the length of the group id. */
+    private static boolean matches(String pattern, String groupId) {
+        String[] parts = pattern.split("\\*", -1);
+        if (parts.length == 1) {
+            return pattern.equals(groupId);
+        }
+        String last = parts[parts.length - 1];
+        int end = groupId.length() - last.length();
+        if (!groupId.startsWith(parts[0]) || !groupId.endsWith(last) || end < parts[0].length()) {
+            return false;
+        }
+        int at = parts[0].length();
+        for (int i = 1; i < parts.length - 1; i++) {
+            int found = groupId.indexOf(parts[i], at);
+            if (found < 0 || found + parts[i].length() > end) {
+                return false;
+            }
+            at = found + parts[i].length();
+        }
+        return true;
+    }
+}

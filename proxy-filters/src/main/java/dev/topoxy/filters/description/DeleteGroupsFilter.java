@@ -1,0 +1,44 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Deletes the descriptions of groups after the broker has deleted the groups. The response does not wait for this and
+ * is not changed.
+ */
+final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, DeleteGroupsResponseData> {
+
+    private final TopologyDescriptionFilters cluster;
+
+    DeleteGroupsFilter(TopologyDescriptionFilters cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.DELETE_GROUPS;
+    }
+
+    @Override
+    public CompletableFuture<DeleteGroupsResponseData> handle(DeleteGroupsRequestData request, Call call) {
+        return call.<DeleteGroupsResponseData>sendToBroker(request, call.version())
+                .thenApply(response -> {
+                    for (DeletableGroupResult result : response.results()) {
+                        Errors error = Errors.forCode(result.errorCode());
+                        // If the group is not found, another client may have deleted it without this proxy.
+                        boolean deleted = error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND;
+                        if (deleted && cluster.remembers(result.groupId())) {
+                            cluster.forget(result.groupId(), call);
+                        }
+                    }
+                    return response;
+                });
+    }
+}

@@ -1,0 +1,232 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.group.BrokerVersions;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.topology.SerializedDescription;
+import dev.topoxy.filters.topology.TopologyDescriptionIds;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Supports StreamsGroupDescribe v1 for brokers that only support v0, and adds the topology descriptions that the plugin
+ * has stored. The broker's other data about a group is not changed.
+ */
+final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> {
+
+    private static final ClientWarnings LOG = new ClientWarnings(DescribeFilter.class);
+
+    private final TopologyDescriptionFilters cluster;
+    private final NativeSupport broker;
+    private final DescriptionUpdateFilter updates;
+    private final boolean authorizesTopics;
+
+    DescribeFilter(TopologyDescriptionFilters cluster, NativeSupport broker, DescriptionUpdateFilter updates) {
+        this.cluster = cluster;
+        this.broker = broker;
+        this.updates = updates;
+        this.authorizesTopics = cluster.settings().describeTopics() == DescribeTopics.AUTHORIZED;
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.STREAMS_GROUP_DESCRIBE;
+    }
+
+    @Override
+    public Optional<ApiVersionRange> offer(BrokerApis broker) {
+        return BrokerVersions.offer(broker, apiKey(), 1);
+    }
+
+    @Override
+    public CompletableFuture<StreamsGroupDescribeResponseData> handle(
+            StreamsGroupDescribeRequestData request, Call call) {
+        boolean requested =
+                request.includeTopologyDescription() && !request.groupIds().isEmpty();
+        return call.connection().brokerApis().thenCompose(apis -> {
+            if (!requested || broker.isExcluded(apis)) {
+                return forward(request, call, apis, false);
+            }
+            return broker.server(call, request.groupIds().get(0)).thenCompose(server -> {
+                // A broker's plugin starts empty, and members push after their next heartbeat. Until then, the proxy's
+                // stored description is the right one. For clients that may not push, the server is unknown.
+                request.setIncludeTopologyDescription(server != NativeSupport.Server.PROXY);
+                return forward(request, call, apis, server != NativeSupport.Server.BROKER)
+                        .thenCompose(response -> attachAfterPushes(response, call));
+            });
+        });
+    }
+
+    /**
+     * Sends the request to the broker.
+     *
+     * @param leaveMemory whether the proxy will load descriptions of most groups
+     */
+    private CompletableFuture<StreamsGroupDescribeResponseData> forward(
+            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis, boolean leaveMemory) {
+        short version = BrokerVersions.newest(apis, apiKey(), call.version());
+        if (version < 1) {
+            request.setIncludeTopologyDescription(false);
+        }
+        boolean batch = leaveMemory && request.groupIds().size() > 1;
+        CompletableFuture<StreamsGroupDescribeResponseData> described =
+                batch ? call.sendBatchToBroker(request, version) : call.sendToBroker(request, version);
+        return described.exceptionallyCompose(failure -> {
+            boolean tooLarge = Errors.maybeUnwrapException(failure) instanceof CoordinatorLoadInProgressException;
+            return tooLarge && request.groupIds().size() > 1
+                    ? forwardHalf(request, call, apis, leaveMemory)
+                    : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /**
+     * Describes the first half of the groups, and postpones the others. Used when there is too little memory for a
+     * response about all groups.
+     */
+    private CompletableFuture<StreamsGroupDescribeResponseData> forwardHalf(
+            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis, boolean leaveMemory) {
+        List<String> groupIds = request.groupIds();
+        int half = groupIds.size() / 2;
+        return forward(request.setGroupIds(groupIds.subList(0, half)), call, apis, leaveMemory)
+                .thenApply(response -> {
+                    for (String groupId : groupIds.subList(half, groupIds.size())) {
+                        response.groups()
+                                .add(postponed(
+                                        new DescribedGroup().setGroupId(groupId),
+                                        "The proxy has too little memory for all of these groups at once. Try again."));
+                    }
+                    return response;
+                });
+    }
+
+    /** Sets an error that clients retry. They retry only the groups that have this error. */
+    private static DescribedGroup postponed(DescribedGroup group, String reason) {
+        return group.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                .setErrorMessage(reason)
+                .setTopologyDescriptionStatus(Status.NOT_REQUESTED)
+                .setTopology(null)
+                .setMembers(List.of());
+    }
+
+    private CompletableFuture<StreamsGroupDescribeResponseData> attachAfterPushes(
+            StreamsGroupDescribeResponseData response, Call call) {
+        CompletableFuture<?> pushed = updates.pendingPushes();
+        return pushed.isDone()
+                ? attachAll(response, call)
+                : pushed.thenComposeAsync(
+                        ended -> attachAll(response, call), call.connection().eventLoop());
+    }
+
+    private CompletableFuture<StreamsGroupDescribeResponseData> attachAll(
+            StreamsGroupDescribeResponseData response, Call call) {
+        return call.connection().clusterId().thenCompose(clusterId -> {
+            List<DescribedGroup> groups = response.groups().stream()
+                    .filter(DescribeFilter::isWithoutDescription)
+                    .toList();
+            DescriptionLoader loader = new DescriptionLoader(
+                    cluster.responseMemory(), cluster.settings().maxBytes(), call.context());
+            // Load this many groups in parallel. Each future is a chain that loads its groups one after another.
+            CompletableFuture<?>[] attached = new CompletableFuture<?>[loader.maxParallelLoads()];
+            Arrays.fill(attached, CompletableFuture.completedFuture(null));
+            for (int i = 0; i < groups.size(); i++) {
+                DescribedGroup group = groups.get(i);
+                int sequence = i % attached.length;
+                attached[sequence] = attached[sequence].thenCompose(done -> attach(group, clusterId, loader, call));
+            }
+            CompletableFuture<StreamsGroupDescribeResponseData> complete =
+                    CompletableFuture.allOf(attached).thenApply(done -> response);
+            // The response is written on the event loop, so this task runs after the write.
+            var unused = complete.whenComplete(
+                    (done, failure) -> call.connection().eventLoop().execute(loader::release));
+            return complete;
+        });
+    }
+
+    private static boolean isWithoutDescription(DescribedGroup group) {
+        return group.errorCode() == Errors.NONE.code() && group.topologyDescriptionStatus() <= Status.NOT_STORED;
+    }
+
+    private CompletableFuture<Void> attach(
+            DescribedGroup group, String clusterId, DescriptionLoader loader, Call call) {
+        group.setTopologyDescriptionStatus(Status.NOT_STORED);
+        Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
+        if (topology.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        cluster.groups().learnIfKnown(topology.get());
+        return loader.load(
+                        cluster.groups().descriptionBytes(group.groupId()),
+                        () -> cluster.plugin().getTopology(call.context(), topology.get()),
+                        description -> SerializedDescription.of(description, call.version(), authorizesTopics))
+                .thenCompose(description -> {
+                    description.ifPresent(
+                            value -> cluster.groups().setDescriptionBytes(group.groupId(), value.bytes()));
+                    return ifAuthorized(description, group, call);
+                })
+                .thenAccept(description -> description.ifPresent(
+                        value -> group.setTopologyDescription(value).setTopologyDescriptionStatus(Status.AVAILABLE)))
+                .exceptionally(failure -> {
+                    failed(group, Errors.maybeUnwrapException(failure), call);
+                    return null;
+                });
+    }
+
+    private static void failed(DescribedGroup group, Throwable cause, Call call) {
+        if (cause instanceof CoordinatorLoadInProgressException) {
+            postponed(group, String.valueOf(cause.getMessage()));
+            return;
+        }
+        group.setTopologyDescriptionStatus(Status.ERROR);
+        LOG.warn(
+                call,
+                () -> "The topology description of group " + LogText.quoted(group.groupId()) + " could not be loaded: "
+                        + LogText.quoted(cause.toString()));
+    }
+
+    /** Returns the description, or empty if the client is not authorized to see it. */
+    private CompletableFuture<Optional<SerializedDescription>> ifAuthorized(
+            Optional<SerializedDescription> stored, DescribedGroup group, Call call) {
+        if (stored.isEmpty() || !authorizesTopics) {
+            return CompletableFuture.completedFuture(stored);
+        }
+        // The description may have been loaded on another thread.
+        return CompletableFuture.completedFuture(stored.get().topics())
+                .thenComposeAsync(
+                        topics -> GroupQueries.deniedTopics(call, topics),
+                        call.connection().eventLoop())
+                .thenApply(denied -> {
+                    if (denied.isEmpty()) {
+                        return stored;
+                    }
+                    LOG.warn(
+                            call,
+                            () -> "The topology description of group " + LogText.quoted(group.groupId())
+                                    + " was not returned, because describe.topics is authorized and the client may"
+                                    + " not describe " + denied.size() + " of its topics, such as "
+                                    + LogText.quoted(denied.get(0)));
+                    return Optional.empty();
+                });
+    }
+
+    /** The values of {@code TopologyDescriptionStatus}. */
+    private static final class Status {
+
+        private static final byte NOT_REQUESTED = 0;
+        private static final byte NOT_STORED = 1;
+        private static final byte ERROR = 2;
+        private static final byte AVAILABLE = 3;
+    }
+}

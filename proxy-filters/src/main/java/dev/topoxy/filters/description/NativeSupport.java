@@ -1,0 +1,120 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.Call;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescription;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines whether the proxy or the broker serves topology descriptions on one connection. A broker that supports
+ * KIP-1331 looks the same with and without a plugin. The proxy therefore probes it with a push that cannot succeed,
+ * because it has no member id. Used only on the connection's event loop.
+ */
+final class NativeSupport {
+
+    enum Server {
+        /** The proxy serves descriptions. */
+        PROXY,
+        /** The broker serves descriptions. The proxy changes nothing. */
+        BROKER,
+        /** The probe was inconclusive. The proxy changes nothing and probes again later. */
+        UNKNOWN
+    }
+
+    private static final short PROBE_VERSION = 0;
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final NativeMode mode;
+    private final LongSupplier nanoTime;
+    private Server server = Server.UNKNOWN;
+    private @Nullable CompletableFuture<Server> pendingProbe;
+    private boolean wasInconclusive;
+    private long nextProbeAt;
+
+    NativeSupport(NativeMode mode, LongSupplier nanoTime) {
+        this.mode = mode;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Returns whether the settings forbid any change for this broker. */
+    boolean isExcluded(BrokerApis apis) {
+        return mode == NativeMode.NEVER && isNative(apis);
+    }
+
+    /** Returns which side serves descriptions, without a request to the broker. */
+    Server knownServer(BrokerApis apis) {
+        if (!isNative(apis)) {
+            return Server.PROXY;
+        }
+        return switch (mode) {
+            case ALWAYS_PROXY -> Server.PROXY;
+            case NEVER -> Server.BROKER;
+            // A broker closes the connection if it does not support the version of a request.
+            case AUTO ->
+                apis.supports(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, PROBE_VERSION)
+                        ? server
+                        : Server.BROKER;
+        };
+    }
+
+    /**
+     * Returns which side serves descriptions, and probes the broker if that is not known.
+     *
+     * @param groupId a group on which the client probably has READ; without READ the probe is inconclusive
+     */
+    CompletableFuture<Server> server(Call call, String groupId) {
+        return call.connection().brokerApis().thenCompose(apis -> {
+            Server known = knownServer(apis);
+            return known == Server.UNKNOWN ? probe(call, groupId) : CompletableFuture.completedFuture(known);
+        });
+    }
+
+    private CompletableFuture<Server> probe(Call call, String groupId) {
+        if (pendingProbe != null) {
+            return pendingProbe;
+        }
+        if (wasInconclusive && nanoTime.getAsLong() - nextProbeAt < 0) {
+            return CompletableFuture.completedFuture(Server.UNKNOWN);
+        }
+        CompletableFuture<Server> probe = call.<StreamsGroupTopologyDescriptionUpdateResponseData>sendToBroker(
+                        pushWithoutMember(groupId), PROBE_VERSION)
+                .handle((response, failure) -> {
+                    pendingProbe = null;
+                    learn(failure == null ? Errors.forCode(response.errorCode()) : Errors.NETWORK_EXCEPTION);
+                    return server;
+                });
+        if (!probe.isDone()) {
+            pendingProbe = probe;
+        }
+        return probe;
+    }
+
+    private static boolean isNative(BrokerApis apis) {
+        return apis.range(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE).isPresent();
+    }
+
+    private void learn(Errors error) {
+        if (error == Errors.UNSUPPORTED_VERSION) {
+            server = Server.PROXY;
+        } else if (error == Errors.INVALID_REQUEST) {
+            server = Server.BROKER;
+        } else {
+            wasInconclusive = true;
+            nextProbeAt = nanoTime.getAsLong() + RETRY_NANOS;
+        }
+    }
+
+    private static StreamsGroupTopologyDescriptionUpdateRequestData pushWithoutMember(String groupId) {
+        return new StreamsGroupTopologyDescriptionUpdateRequestData()
+                .setGroupId(groupId)
+                .setMemberId("")
+                .setTopologyDescription(new TopologyDescription());
+    }
+}

@@ -1,0 +1,29 @@
+package dev.topoxy.filters.description;
+
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Receives the push events of one cluster, for metrics. Called on event loops and plugin threads; must not block or
+ * throw.
+ */
+public interface TopologyListener {
+
+    /** Ignores all events. */
+    TopologyListener NONE = new TopologyListener() {};
+
+    /** Called when a member is asked for its topology description. */
+    default void pushRequested() {}
+
+    /** Called when a member has pushed a description, before it is checked. */
+    default void pushReceived() {}
+
+    /** Called when a pushed description was accepted and the client gets a successful response. */
+    default void pushStored() {}
+
+    /**
+     * Called when a pushed description was rejected.
+     *
+     * @param error the error that is returned to the client
+     */
+    default void pushRejected(Errors error) {}
+}

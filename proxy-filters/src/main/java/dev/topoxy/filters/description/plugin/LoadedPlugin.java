@@ -1,0 +1,43 @@
+package dev.topoxy.filters.description.plugin;
+
+import java.io.Closeable;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A configured plugin that implements either plugin interface.
+ *
+ * @param name the configured name: a built-in store or a class name
+ * @param instance the plugin
+ * @param loader the context class loader for calls to the plugin
+ * @param resources the plugin's jars, which are closed after the plugin
+ */
+record LoadedPlugin(String name, AutoCloseable instance, ClassLoader loader, Closeable resources) {
+
+    private static final Logger log = LoggerFactory.getLogger(LoadedPlugin.class);
+
+    /** Closes the plugin on a separate thread, and stops waiting for it after the timeout. */
+    void close(Duration timeout) {
+        var thread = new Thread(this::closeNow, "plugin-close");
+        thread.setDaemon(true);
+        thread.setContextClassLoader(loader);
+        thread.start();
+        try {
+            thread.join(Math.max(1, timeout.toMillis()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (thread.isAlive()) {
+            log.warn("Plugin {} did not close within {} ms. Stopped waiting.", name, timeout.toMillis());
+        }
+    }
+
+    private void closeNow() {
+        try (resources) {
+            instance.close();
+        } catch (Throwable failure) {
+            log.warn("Plugin {} failed to close: {}", name, PluginFailures.describe(failure));
+        }
+    }
+}

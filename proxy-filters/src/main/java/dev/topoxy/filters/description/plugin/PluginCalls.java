@@ -1,0 +1,284 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls a plugin, and isolates the proxy from its failures and delays. Decisions after heartbeats run on the calling
+ * thread. All other calls run on a small thread pool with a bounded queue and a timeout. Each of them has exactly one
+ * result within the timeout, regardless of the plugin's behavior. If a call times out, its thread is interrupted.
+ * Thread-safe.
+ */
+final class PluginCalls implements AutoCloseable {
+
+    private static final int IDLE_SECONDS = 30;
+
+    /**
+     * The ratio of other calls to pushes that may wait. One request can describe or delete hundreds of groups, and only
+     * a waiting push holds a description.
+     */
+    private static final int OTHERS_PER_PUSH = 16;
+
+    /** The time above which a heartbeat decision counts as blocking. It delays every client of the event loop. */
+    private static final long BLOCKING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /**
+     * The number of consecutive slow decisions before a warning. A single one may be caused by garbage collection or a
+     * busy machine.
+     */
+    private static final int SLOW_IN_A_ROW = 3;
+
+    private static final int WARNINGS_PER_MINUTE = 10;
+
+    private static final Logger log = LoggerFactory.getLogger(PluginCalls.class);
+
+    private final LoadedPlugin plugin;
+    private final Duration timeout;
+    private final int queue;
+    private final PluginListener listener;
+    private final ThreadPoolExecutor pool;
+    private final Semaphore pushes;
+    private final Semaphore others;
+    private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1), WARNINGS_PER_MINUTE);
+    private final AtomicInteger slowInARow = new AtomicInteger();
+    private final AtomicBoolean slowReported = new AtomicBoolean();
+
+    /** One task for each pending call, which fails the call when the plugin is closed. */
+    private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Set after the first decision. Earlier decisions load the plugin's classes, possibly on several event loops at
+     * once.
+     */
+    private volatile boolean warm;
+
+    private volatile boolean closed;
+
+    PluginCalls(
+            String clusterName,
+            LoadedPlugin plugin,
+            Duration timeout,
+            int threads,
+            int queue,
+            PluginListener listener) {
+        this.plugin = plugin;
+        this.timeout = timeout;
+        this.queue = queue;
+        this.listener = listener;
+        var number = new AtomicInteger();
+        pool = new ThreadPoolExecutor(
+                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    var thread = new Thread(task, "plugin-" + clusterName + "-" + number.incrementAndGet());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pushes = new Semaphore(threads + queue);
+        others = new Semaphore(threads + OTHERS_PER_PUSH * queue);
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Calls the plugin on this thread, which may be an event loop. Returns false if the plugin fails or is closed. Logs
+     * failures, and warns if the plugin repeatedly blocks.
+     */
+    boolean requiresPush(AuthorizableRequestContext context, String groupId, BooleanSupplier decision) {
+        if (closed) {
+            return false;
+        }
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        boolean wasWarm = warm;
+        long start = System.nanoTime();
+        boolean failed = true;
+        thread.setContextClassLoader(plugin.loader());
+        try {
+            boolean required = decision.getAsBoolean();
+            failed = false;
+            return required;
+        } catch (Throwable failure) {
+            logFailure(PluginOperation.REQUIRES_PUSH, context, groupId, failure);
+            return false;
+        } finally {
+            thread.setContextClassLoader(before);
+            long nanos = System.nanoTime() - start;
+            listener.called(PluginOperation.REQUIRES_PUSH, nanos, failed);
+            if (wasWarm) {
+                reportIfBlocking(nanos);
+            } else {
+                warm = true;
+            }
+        }
+    }
+
+    private void reportIfBlocking(long nanos) {
+        if (nanos <= BLOCKING_NANOS) {
+            if (slowInARow.get() != 0) {
+                slowInARow.set(0);
+            }
+        } else if (slowInARow.incrementAndGet() >= SLOW_IN_A_ROW && slowReported.compareAndSet(false, true)) {
+            log.warn(
+                    "Plugin {} repeatedly blocks in requiresTopologyPush, most recently for {} ms. This delays all"
+                            + " clients on the same event loop. The method must return immediately and do lookups"
+                            + " in the background. (Logged once.)",
+                    plugin.name(),
+                    TimeUnit.NANOSECONDS.toMillis(nanos));
+        }
+    }
+
+    /**
+     * Starts a call. Logs its failure. Never blocks or throws.
+     *
+     * @param context the context of the request that caused the call, for the log
+     * @return a future with the result of the plugin's future; it fails with {@link PluginCallException} if the call
+     *     returned no future or timed out
+     */
+    <T> CompletableFuture<T> call(
+            PluginOperation operation,
+            AuthorizableRequestContext context,
+            String groupId,
+            Supplier<@Nullable CompletableFuture<T>> call) {
+        var promise = new CompletableFuture<T>();
+        long start = System.nanoTime();
+        var timer = new CompletableFuture<Boolean>();
+        Runnable abort = () -> promise.completeExceptionally(closing());
+        aborts.add(abort);
+        CompletableFuture<T> result = promise.whenComplete((value, failure) -> {
+            aborts.remove(abort);
+            timer.cancel(false);
+            listener.called(operation, System.nanoTime() - start, failure != null);
+            if (failure != null) {
+                logFailure(operation, context, groupId, PluginFailures.cause(failure));
+            }
+        });
+        Semaphore permits = operation == PluginOperation.SET ? pushes : others;
+        if (!permits.tryAcquire()) {
+            promise.completeExceptionally(busy());
+            return result;
+        }
+        var task = new PooledTask(() -> run(call, promise), permits);
+        CompletableFuture<Void> unused = timer.thenRun(() -> timeOut(task, promise));
+        try {
+            pool.execute(task);
+            timer.completeOnTimeout(true, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            task.cancel(false);
+            promise.completeExceptionally(closing());
+        }
+        if (closed) {
+            abort.run();
+        }
+        return result;
+    }
+
+    private <T> void run(Supplier<@Nullable CompletableFuture<T>> call, CompletableFuture<T> promise) {
+        Thread.currentThread().setContextClassLoader(plugin.loader());
+        try {
+            CompletableFuture<T> future = call.get();
+            if (future == null) {
+                promise.completeExceptionally(new PluginCallException(
+                        Reason.RETURNED_NULL, "The topology description plugin returned null.", null));
+                return;
+            }
+            CompletableFuture<T> unused = future.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    promise.completeExceptionally(failure);
+                } else {
+                    promise.complete(value);
+                }
+            });
+        } catch (Throwable failure) {
+            promise.completeExceptionally(
+                    new PluginCallException(Reason.THREW, "The topology description plugin failed.", failure));
+        }
+    }
+
+    private void timeOut(PooledTask task, CompletableFuture<?> promise) {
+        pool.remove(task);
+        task.releasePermit();
+        promise.completeExceptionally(new PluginCallException(
+                Reason.TIMED_OUT,
+                "The topology description plugin did not respond within " + timeout.toMillis() + " ms.",
+                null));
+        task.cancel(true);
+    }
+
+    private PluginCallException busy() {
+        return new PluginCallException(
+                Reason.REFUSED,
+                "The topology description plugin is busy: its queue is full (plugin.queue = " + queue + ").",
+                null);
+    }
+
+    private static PluginCallException closing() {
+        return new PluginCallException(Reason.CLOSED, "The topology description plugin is closing.", null);
+    }
+
+    private void logFailure(
+            PluginOperation operation, AuthorizableRequestContext context, String groupId, Throwable failure) {
+        log.debug("Plugin {} failed to {}", plugin.name(), operation.text(), failure);
+        String text = "Plugin " + plugin.name() + " failed to " + operation.text() + " of group "
+                + LogText.quoted(groupId) + " for client " + LogText.quoted(context.clientId()) + ", principal "
+                + LogText.quoted(String.valueOf(context.principal())) + ", address "
+                + context.clientAddress().getHostAddress() + ": " + PluginFailures.describe(failure);
+        warnings.warn(text, "{}", text);
+    }
+
+    /** Returns the configured name of the plugin, for messages. */
+    String pluginName() {
+        return plugin.name();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Fails all pending calls, interrupts the threads, and closes the plugin. */
+    @Override
+    public void close() {
+        closed = true;
+        pool.shutdownNow();
+        aborts.forEach(Runnable::run);
+        plugin.close(timeout);
+    }
+
+    /** A call that releases its permit when it ends or is cancelled, even if a thread is still blocked in it. */
+    private static final class PooledTask extends FutureTask<@Nullable Void> {
+        private final Semaphore permits;
+        private final AtomicBoolean hasPermit = new AtomicBoolean(true);
+
+        private PooledTask(Runnable call, Semaphore permits) {
+            super(call, null);
+            this.permits = permits;
+        }
+
+        @Override
+        protected void done() {
+            releasePermit();
+        }
+
+        private void releasePermit() {
+            if (hasPermit.compareAndSet(true, false)) {
+                permits.release();
+            }
+        }
+    }
+}

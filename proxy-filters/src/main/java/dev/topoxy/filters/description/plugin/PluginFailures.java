@@ -1,0 +1,76 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
+import org.jspecify.annotations.Nullable;
+
+/** Classifies the failures of plugins, and converts them to log messages and to errors for clients. */
+final class PluginFailures {
+
+    /**
+     * The message for unexpected failures. The plugin's own message is not returned, because it may contain secrets.
+     */
+    private static final String UNEXPECTED = "The topology description plugin failed.";
+
+    private PluginFailures() {}
+
+    /** Returns the plugin's exception, without the exceptions that wrap it. */
+    static Throwable cause(Throwable failure) {
+        Throwable cause = failure;
+        while (isWrapper(cause) && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    private static boolean isWrapper(Throwable failure) {
+        return failure instanceof CompletionException
+                || failure instanceof ExecutionException
+                || (failure instanceof PluginCallException call && call.reason() == Reason.THREW);
+    }
+
+    /** Returns whether the plugin was not called, so the failure says nothing about its data. */
+    static boolean wasNotCalled(@Nullable Throwable failure) {
+        return failure != null
+                && cause(failure) instanceof PluginCallException call
+                && (call.reason() == Reason.REFUSED || call.reason() == Reason.CLOSED);
+    }
+
+    /**
+     * Returns the plugin's INVALID_REQUEST error, or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED for all other failures,
+     * with the plugin's exception as its cause.
+     */
+    static ApiException toClientError(Throwable cause) {
+        if (cause instanceof InvalidRequestException invalid) {
+            return invalid;
+        }
+        boolean safeForClients = cause instanceof TopologyDescriptionTooLargeException
+                || cause instanceof StoreFullException
+                || cause instanceof PluginCallException;
+        String message = safeForClients ? cause.getMessage() : UNEXPECTED;
+        ApiException failed = new StreamsTopologyDescriptionUpdateFailedException(message);
+        failed.initCause(cause);
+        return failed;
+    }
+
+    /**
+     * Returns the class, message and origin of an exception for a log line. A full stack trace would spread client text
+     * over many lines.
+     */
+    static String describe(Throwable failure) {
+        if (failure instanceof PluginCallException call && call.getMessage() != null) {
+            return call.getMessage();
+        }
+        StackTraceElement[] trace = failure.getStackTrace();
+        return failure.getClass().getName()
+                + (failure.getMessage() == null ? "" : ": " + LogText.quoted(failure.getMessage()))
+                + (trace.length == 0 ? "" : " at " + trace[0]);
+    }
+}

@@ -1,0 +1,20 @@
+package dev.topoxy.filters.description.plugin;
+
+/**
+ * Receives an event for every plugin call, for metrics. Called on event loops and plugin threads; must not block or
+ * throw.
+ */
+@FunctionalInterface
+public interface PluginListener {
+
+    /** Ignores all events. */
+    PluginListener NONE = (operation, nanos, failed) -> {};
+
+    /**
+     * Called when a call has completed or timed out.
+     *
+     * @param nanos the time from the call to its result in nanoseconds, including the wait for a thread
+     * @param failed whether the call threw, failed, timed out or was rejected
+     */
+    void called(PluginOperation operation, long nanos, boolean failed);
+}

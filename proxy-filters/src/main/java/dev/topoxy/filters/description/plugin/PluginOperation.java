@@ -1,0 +1,20 @@
+package dev.topoxy.filters.description.plugin;
+
+/** The operations of a plugin. */
+public enum PluginOperation {
+    REQUIRES_PUSH("decide whether to request the topology description"),
+    SET("store the topology description"),
+    GET("read the topology description"),
+    DELETE("delete the topology description");
+
+    private final String text;
+
+    PluginOperation(String text) {
+        this.text = text;
+    }
+
+    /** Returns the text that follows "the plugin failed to" in a log line. */
+    String text() {
+        return text;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * Access to the configured plugin. No method throws or blocks, regardless of the plugin's behavior. Every future
+ * completes within the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
+ */
+public interface TopologyDescriptionService extends AutoCloseable {
+
+    /** Records that the broker accepted a heartbeat of a member, so the group is alive. */
+    void groupSeen(String groupId);
+
+    /**
+     * Returns whether the member that sent this heartbeat must push its description. Returns false if the plugin fails.
+     *
+     * @param joined whether the proxy saw the member join, in which case its group may be new
+     */
+    boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined);
+
+    /**
+     * Passes a pushed description to the plugin.
+     *
+     * @return a future that fails with an {@link org.apache.kafka.common.errors.ApiException}, whose error code and
+     *     message are returned to the client: INVALID_REQUEST or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED
+     */
+    CompletableFuture<Void> setTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
+
+    /** Returns whether the plugin supports {@link #refreshTopology}. */
+    boolean canRefresh();
+
+    /**
+     * Replaces the stored description of a topology version after the application has restarted. If the description has
+     * changed, the plugin gets it with a new id. If not, it is not stored again.
+     *
+     * @return a future that fails like that of {@link #setTopology}
+     */
+    CompletableFuture<Void> refreshTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
+
+    /** Returns the stored history of the groups, if the plugin is a store that provides it. */
+    Optional<TopologyHistory> history();
+
+    /**
+     * Returns the description that the plugin has stored for that version. The future fails if the plugin fails or
+     * returns null instead of a future.
+     */
+    CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+            AuthorizableRequestContext context, TopologyVersion topology);
+
+    /**
+     * Returns the {@link DescriptionDigest} of the description that is stored for that version. The built-in stores know
+     * it without reading the description. The future fails like that of {@link #getTopology}.
+     */
+    default CompletableFuture<Optional<String>> storedDigest(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return history()
+                .filter(TopologyHistory::isLoaded)
+                .map(history -> CompletableFuture.completedFuture(history.summary(topology.groupId())
+                        .filter(summary -> summary.baseId().equals(topology.id()))
+                        .map(GroupSummary::digest)))
+                .orElseGet(() -> getTopology(context, topology).thenApply(stored -> stored.map(DescriptionDigest::of)));
+    }
+
+    /**
+     * Returns whether the plugin may hold state about the group, such as its description or a rejected push. Returns
+     * true if only a call to the plugin could determine that.
+     */
+    boolean remembers(String groupId);
+
+    /** Deletes the description of a deleted group. The plugin may not know the group. */
+    CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);
+
+    /** Closes the plugin and fails all pending calls. */
+    @Override
+    void close();
+}

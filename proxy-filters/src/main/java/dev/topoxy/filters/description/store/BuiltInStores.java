@@ -1,0 +1,51 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
+import java.util.List;
+import java.util.Optional;
+
+/** The built-in stores, by the names that the configuration uses. */
+public final class BuiltInStores {
+
+    /** Keeps descriptions in the heap. The default store. */
+    public static final String MEMORY = "memory";
+
+    /** Keeps descriptions as files in a directory. */
+    public static final String FILE = "file";
+
+    /** Keeps descriptions as records in a topic. */
+    public static final String KAFKA = "kafka";
+
+    private BuiltInStores() {}
+
+    /**
+     * Creates a store without configuring it. Returns empty if no store has the name.
+     *
+     * @param bootstrapServers the bootstrap servers of the cluster that the store is for
+     */
+    public static Optional<HistoryStore> create(String name, String bootstrapServers) {
+        HeapShare share = HeapShare.of(HeapOwner.STORE);
+        return switch (name) {
+            case MEMORY -> Optional.of(new MemoryTopologyStore(share));
+            case FILE -> Optional.of(new FileTopologyStore(share));
+            case KAFKA -> Optional.of(new KafkaTopologyStore(bootstrapServers, share));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns the configuration keys of a store. The parameters are the same as for {@link #create}. */
+    public static Optional<StoreConfigKeys> keys(String name, String bootstrapServers) {
+        return switch (name) {
+            case MEMORY -> Optional.of(StoreConfigKeys.of(HistoryStore.configDef()));
+            case FILE -> Optional.of(FileTopologyStore.keys());
+            case KAFKA -> Optional.of(KafkaTopologyStore.keys(bootstrapServers));
+            default -> Optional.empty();
+        };
+    }
+
+    public static List<String> names() {
+        return List.of(FILE, KAFKA, MEMORY);
+    }
+}

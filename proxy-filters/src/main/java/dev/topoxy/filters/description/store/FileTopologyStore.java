@@ -1,0 +1,170 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.memory.HeapShare;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one readable JSON file per group in a directory. For a single proxy whose descriptions must survive restarts.
+ */
+public final class FileTopologyStore extends HistoryStore {
+
+    /** Directory of the files. Created if it does not exist. */
+    public static final String DIRECTORY = "directory";
+
+    private static final Logger log = LoggerFactory.getLogger(FileTopologyStore.class);
+
+    private static final ConfigDef DEFINITION = HistoryStore.configDef()
+            .define(
+                    DIRECTORY,
+                    ConfigDef.Type.STRING,
+                    ConfigDef.NO_DEFAULT_VALUE,
+                    new ConfigDef.NonEmptyString(),
+                    Importance.HIGH,
+                    "Directory for the files. It is created if it does not exist.");
+
+    private volatile @Nullable DocumentDirectory directory;
+    private volatile boolean hasOmitted;
+
+    public FileTopologyStore(HeapShare share) {
+        super(share);
+    }
+
+    static StoreConfigKeys keys() {
+        return StoreConfigKeys.of(DEFINITION);
+    }
+
+    FileTopologyStore(HeapShare share, LongSupplier clock, Executor background, InstantSource wallClock) {
+        super(share, clock, background, wallClock);
+    }
+
+    /**
+     * Opens the directory and reads the summaries of its groups.
+     *
+     * @throws ConfigException if the directory cannot be used
+     */
+    @Override
+    public void configure(Map<String, ?> configs) {
+        String path = new AbstractConfig(DEFINITION, configs, false).getString(DIRECTORY);
+        try {
+            DocumentDirectory opened = DocumentDirectory.open(Path.of(path));
+            directory = opened;
+            super.configure(configs);
+            opened.files().parallelStream()
+                    .map(opened::summary)
+                    .flatMap(Optional::stream)
+                    .forEach(summary -> {
+                        if (!register(summary)) {
+                            hasOmitted = true;
+                        }
+                    });
+            log.info("Loaded the topology descriptions of {} groups from {}", groups().size(), path);
+            if (hasOmitted) {
+                log.warn(
+                        "{} has more groups than fit into memory. The others are not listed, and their descriptions do"
+                                + " not expire. Raise -Xmx.",
+                        path);
+            }
+        } catch (IOException | InvalidPathException e) {
+            throw new ConfigException(DIRECTORY, path, reason(e));
+        }
+    }
+
+    private static String reason(Exception e) {
+        if (e instanceof FileAlreadyExistsException) {
+            return "is a file: set a directory";
+        }
+        if (e instanceof AccessDeniedException) {
+            return "is not writable for the proxy's user: change its permissions, or set another directory";
+        }
+        if (e instanceof FileSystemException failure && failure.getReason() != null) {
+            return "cannot be used (" + failure.getReason() + "): make it writable, or set another directory";
+        }
+        if (e instanceof NoSuchFileException) {
+            return "cannot be created: set another directory";
+        }
+        return e instanceof InvalidPathException ? "is not a valid path" : String.valueOf(e.getMessage());
+    }
+
+    @Override
+    protected CompletableFuture<Void> put(GroupDocument document) {
+        return done(() -> directory().write(document));
+    }
+
+    @Override
+    protected CompletableFuture<Void> delete(String groupId) {
+        return done(() -> directory().remove(groupId));
+    }
+
+    @Override
+    protected CompletableFuture<Void> touch(String groupId, Instant seen) {
+        return done(() -> directory().touch(groupId, seen));
+    }
+
+    @Override
+    protected boolean mayContain(String groupId) {
+        return hasOmitted || directory().hasUnreadable();
+    }
+
+    @Override
+    protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
+        try {
+            return CompletableFuture.completedFuture(directory().read(groupId, versions));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(new UncheckedIOException(e));
+        }
+    }
+
+    private static CompletableFuture<Void> done(Change change) {
+        try {
+            change.run();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(new UncheckedIOException(e));
+        }
+    }
+
+    private DocumentDirectory directory() {
+        return Objects.requireNonNull(directory, "not configured");
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        DocumentDirectory opened = directory;
+        if (opened != null) {
+            try {
+                opened.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** A change to the directory. */
+    @FunctionalInterface
+    private interface Change {
+        void run() throws IOException;
+    }
+}

@@ -1,0 +1,206 @@
+package dev.topoxy.filters.description.store;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Everything that a store keeps about one group.
+ *
+ * @param groupId the group
+ * @param lastSeen the last time at which the group is known to have been alive; may lag behind
+ * @param versions the last distinct descriptions that have run, newest first; at least one
+ * @param rejected the last distinct versions that were rejected, newest first. They only get the room that
+ *     {@code versions} leaves.
+ */
+public record GroupDocument(
+        String groupId, Instant lastSeen, List<DescriptionVersion> versions, List<RejectedVersion> rejected) {
+
+    /** Maximum number of rejected versions. */
+    static final int MAX_REJECTED = 3;
+
+    /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
+    static final long MAX_JSON_BYTES = 4 << 20;
+
+    public GroupDocument {
+        versions = List.copyOf(versions);
+        rejected = List.copyOf(rejected);
+        if (versions.isEmpty()) {
+            throw new IllegalArgumentException("a document needs at least one version");
+        }
+    }
+
+    /** Creates a document without rejected versions. */
+    public GroupDocument(String groupId, Instant lastSeen, List<DescriptionVersion> versions) {
+        this(groupId, lastSeen, versions, List.of());
+    }
+
+    /** Returns the document of a group with its first description. */
+    static GroupDocument of(String groupId, DescriptionVersion first) {
+        return new GroupDocument(groupId, first.storedAt(), List.of(first));
+    }
+
+    /** Returns the newest version. */
+    public DescriptionVersion current() {
+        return versions.get(0);
+    }
+
+    /** Returns the newest version with the given id. */
+    public Optional<DescriptionVersion> at(Uuid id) {
+        return versions.stream().filter(version -> version.id().equals(id)).findFirst();
+    }
+
+    /** Returns the version that was running when another was rejected, unless the history no longer has it. */
+    public Optional<DescriptionVersion> runningAt(RejectedVersion rejection) {
+        Instant time = rejection.version().storedAt();
+        return versions.stream()
+                .filter(version -> !version.storedAt().isAfter(time))
+                .findFirst();
+    }
+
+    /**
+     * Returns the document after a rejection. A version that is rejected again only gets a new time and reason if
+     * another version is running by now, so that a crash loop does not change the document.
+     */
+    GroupDocument with(RejectedVersion rejection) {
+        boolean isKnown = rejected.stream()
+                .filter(known ->
+                        known.version().digest().equals(rejection.version().digest()))
+                .anyMatch(known -> runningAt(known).equals(runningAt(rejection)));
+        return isKnown ? this : new GroupDocument(groupId, lastSeen, versions, rejectedWith(List.of(rejection)));
+    }
+
+    /** Returns the newest of these and the other rejected versions, each description once. */
+    private List<RejectedVersion> rejectedWith(List<RejectedVersion> others) {
+        Map<String, RejectedVersion> byDigest = new LinkedHashMap<>();
+        Stream.concat(others.stream(), rejected.stream())
+                .sorted(Comparator.comparing(
+                                (RejectedVersion each) -> each.version().storedAt())
+                        .reversed())
+                .forEachOrdered(each -> byDigest.putIfAbsent(each.version().digest(), each));
+        return byDigest.values().stream().limit(MAX_REJECTED).toList();
+    }
+
+    /**
+     * Returns the document after another push. If the newest version has the same description, that version gets the
+     * new id and no version is added.
+     *
+     * @param keep the maximum number of versions in the result, at least 1
+     */
+    public GroupDocument with(DescriptionVersion version, int keep) {
+        List<DescriptionVersion> after = new ArrayList<>(versions);
+        if (version.digest().equals(current().digest())) {
+            after.set(0, current().withIdsOf(version));
+        } else {
+            after.add(0, version);
+        }
+        return new GroupDocument(
+                groupId, later(lastSeen, version.storedAt()), after.subList(0, Math.min(keep, after.size())), rejected);
+    }
+
+    /**
+     * Returns this document with the versions that only the earlier one has. For a document whose writer did not know
+     * the earlier one. The newest version of this document stays the newest, unless the earlier document had already
+     * replaced it with a newer one.
+     *
+     * @param keep the maximum number of versions in the result; ignored if this document already has more
+     */
+    public GroupDocument mergedWith(GroupDocument earlier, int keep) {
+        boolean outdated = earlier.versions.stream().skip(1).anyMatch(current()::isSameAs);
+        List<DescriptionVersion> all = new ArrayList<>(versions);
+        all.addAll(earlier.versions);
+        all.sort(Comparator.comparing(DescriptionVersion::storedAt).reversed());
+        List<DescriptionVersion> merged = new ArrayList<>(List.of(outdated ? earlier.current() : current()));
+        for (DescriptionVersion version : all) {
+            DescriptionVersion newer = merged.get(merged.size() - 1);
+            boolean sameAgain = version.digest().equals(newer.digest());
+            if (!sameAgain && merged.stream().noneMatch(version::isSameAs)) {
+                merged.add(version);
+            }
+        }
+        int limit = Math.max(keep, versions.size());
+        return new GroupDocument(
+                groupId,
+                later(lastSeen, earlier.lastSeen),
+                merged.subList(0, Math.min(limit, merged.size())),
+                rejectedWith(earlier.rejected));
+    }
+
+    /**
+     * Returns the document without its oldest rejected version. If there is none, returns it without the oldest quarter
+     * of its versions, at least one. The newest version is always kept.
+     */
+    public GroupDocument shortened() {
+        if (!rejected.isEmpty()) {
+            return new GroupDocument(groupId, lastSeen, versions, rejected.subList(0, rejected.size() - 1));
+        }
+        int rest = versions.size() - Math.max(1, versions.size() / 4);
+        return new GroupDocument(groupId, lastSeen, versions.subList(0, Math.max(1, rest)));
+    }
+
+    /**
+     * Returns the document without the oldest versions that exceed {@link #MAX_JSON_BYTES}. Rejected versions go
+     * first. The newest version is always kept.
+     */
+    GroupDocument trimmed() {
+        long bytes = 0;
+        int fitting = 0;
+        for (DescriptionVersion version : versions) {
+            bytes += version.packed().jsonBytes();
+            if (fitting > 0 && bytes > MAX_JSON_BYTES) {
+                return new GroupDocument(groupId, lastSeen, versions.subList(0, fitting));
+            }
+            fitting++;
+        }
+        List<RejectedVersion> kept = new ArrayList<>();
+        for (RejectedVersion rejection : rejected) {
+            long more = rejection.version().packed().jsonBytes();
+            if (bytes + more <= MAX_JSON_BYTES) {
+                bytes += more;
+                kept.add(rejection);
+            }
+        }
+        return new GroupDocument(groupId, lastSeen, versions, kept);
+    }
+
+    /** Returns the approximate size of the document as JSON, in bytes. */
+    public long jsonBytes() {
+        return bytes()
+                + Stream.concat(versions.stream(), rejected.stream().map(RejectedVersion::version))
+                        .mapToLong(version -> version.packed().jsonBytes())
+                        .sum();
+    }
+
+    /** Returns the approximate heap size of the document in bytes. */
+    long bytes() {
+        return versions.stream().mapToLong(DescriptionVersion::bytes).sum()
+                + rejected.stream().mapToLong(RejectedVersion::bytes).sum();
+    }
+
+    /** Returns the document of a group that was alive at the given time. */
+    public GroupDocument seen(Instant when) {
+        return new GroupDocument(groupId, later(lastSeen, when), versions, rejected);
+    }
+
+    /** Returns the summary that a store keeps in memory. */
+    public GroupSummary summary() {
+        return new GroupSummary(
+                groupId,
+                lastSeen,
+                current().id(),
+                current().baseId(),
+                current().digest(),
+                current().storedAt(),
+                versions.size());
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return other.isAfter(one) ? other : one;
+    }
+}

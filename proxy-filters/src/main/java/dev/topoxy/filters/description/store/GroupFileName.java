@@ -1,0 +1,53 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.filters.topology.Digest;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Derives the file name of a group. The name has at most 78 characters and is valid on every file system for any
+ * group id. It is unique for each group, even on case-insensitive file systems.
+ */
+final class GroupFileName {
+
+    private static final String SUFFIX = ".json";
+    private static final int READABLE_CHARS = 40;
+    private static final int HASH_CHARS = 32;
+    private static final Pattern NAME =
+            Pattern.compile("[a-z0-9._-]{1," + READABLE_CHARS + "}-[0-9a-f]{" + HASH_CHARS + "}\\" + SUFFIX);
+
+    private GroupFileName() {}
+
+    static String of(String groupId) {
+        var name = new StringBuilder();
+        String beginning = groupId.substring(0, Math.min(READABLE_CHARS, groupId.length()));
+        for (char c : beginning.toLowerCase(Locale.ROOT).toCharArray()) {
+            name.append(name.length() < READABLE_CHARS ? plain(c, name.length() == 0) : "");
+        }
+        return name.append(name.length() == 0 ? "_" : "")
+                .append('-')
+                .append(hash(groupId))
+                .append(SUFFIX)
+                .toString();
+    }
+
+    /** Returns whether the name can be the file name of a group. */
+    static boolean isValid(String fileName) {
+        return NAME.matcher(fileName).matches();
+    }
+
+    private static char plain(char c, boolean first) {
+        boolean kept = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-' || (c == '.' && !first);
+        return kept ? c : '_';
+    }
+
+    /** Hashes the UTF-16 form, which keeps malformed strings distinct. */
+    private static String hash(String groupId) {
+        ByteBuffer chars = ByteBuffer.allocate(groupId.length() * Character.BYTES);
+        chars.asCharBuffer().put(groupId);
+        byte[] hash = new Digest().add(chars.array()).finish();
+        return HexFormat.of().formatHex(hash).substring(0, HASH_CHARS);
+    }
+}

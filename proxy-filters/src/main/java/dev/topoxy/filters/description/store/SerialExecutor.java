@@ -1,0 +1,46 @@
+package dev.topoxy.filters.description.store;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Runs the tasks of each group one at a time, in the order of their submission. Tasks of different groups do not wait
+ * for each other.
+ */
+final class SerialExecutor {
+
+    private final ConcurrentHashMap<String, CompletableFuture<?>> last = new ConcurrentHashMap<>();
+
+    /**
+     * Runs the task when all earlier tasks of the group have completed. Uses the calling thread if there are none,
+     * otherwise the thread that completed the last one.
+     *
+     * @param work the task; may block, but must complete, or all later tasks of the group wait forever
+     */
+    <T> CompletableFuture<T> submit(String groupId, Supplier<CompletableFuture<T>> work) {
+        var result = new CompletableFuture<T>();
+        CompletableFuture<?> before = last.put(groupId, result);
+        CompletableFuture<?> start = before == null ? CompletableFuture.completedFuture(null) : before;
+        CompletableFuture<Void> unused = start.handle((done, failure) -> null)
+                .thenCompose(turn -> run(work))
+                .handle((value, failure) -> {
+                    last.remove(groupId, result);
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                    return null;
+                });
+        return result;
+    }
+
+    private static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
+        try {
+            return work.get();
+        } catch (Throwable failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.filters.description.store;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The versions of each group that a description store keeps: those that have run, and rejected ones. Thread-safe. */
+public interface TopologyHistory {
+
+    /** Returns the groups that have a stored description, in no particular order. Does not block. */
+    Collection<String> groups();
+
+    /** Returns the summary of a group. Does not block. */
+    Optional<GroupSummary> summary(String groupId);
+
+    /**
+     * Returns whether anything is known about the group, such as a description or a rejected push. Also returns true
+     * while the store is still loading. Does not block.
+     */
+    boolean remembers(String groupId);
+
+    /**
+     * Returns whether {@link #groups} is complete. After startup, a store may still be reading existing descriptions.
+     */
+    boolean isLoaded();
+
+    /**
+     * Returns how far the store lags behind its source. Empty for a store that no other process writes to. Does not
+     * block.
+     */
+    default Optional<Lag> lag() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the descriptions of a group, newest first. May block while they are read.
+     *
+     * @throws java.util.concurrent.CompletionException if the descriptions cannot be read
+     */
+    Optional<GroupDocument> document(String groupId);
+
+    /**
+     * Adds a version to {@link GroupDocument#rejected} in the background. Does nothing if the group has no description,
+     * or if the same version was already rejected while the current one was running. Logs failures. Does not block.
+     */
+    void addRejected(String groupId, RejectedVersion version);
+
+    /**
+     * The lag of a store that follows an external source, such as a topic.
+     *
+     * @param records the number of unread records at the last check; empty before the first check
+     * @param complete the time since the store was last known to be up to date, or since it started if it never was
+     */
+    record Lag(OptionalLong records, Duration complete) {}
+}

@@ -1,0 +1,48 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tracks how far each partition has been read, and notifies the writers that wait for a position. Thread-safe. */
+final class ReadPositions {
+
+    private final ConcurrentHashMap<Integer, Long> last = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Position, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
+
+    /** Marks all records up to and including the given one as read. Called only by the reader thread. */
+    void read(int partition, long offset) {
+        // The offset can be lower than before if the topic is read again from its beginning.
+        last.merge(partition, offset, Math::max);
+        CompletableFuture<Boolean> future = waiting.remove(new Position(partition, offset));
+        if (future != null) {
+            future.complete(true);
+        }
+    }
+
+    boolean isRead(int partition, long offset) {
+        return last.getOrDefault(partition, -1L) >= offset;
+    }
+
+    /** Resets the positions for a new topic. Pending waits continue. */
+    void startOver() {
+        last.clear();
+    }
+
+    /**
+     * Completes with true when the record has been read. The caller can complete the future with another value to stop
+     * waiting.
+     */
+    CompletableFuture<Boolean> awaitRead(int partition, long offset) {
+        var position = new Position(partition, offset);
+        var future = new CompletableFuture<Boolean>();
+        waiting.put(position, future);
+        // Checked after the wait has been registered. Otherwise a read in between would be missed.
+        if (isRead(partition, offset)) {
+            future.complete(true);
+        }
+        CompletableFuture<Boolean> unused = future.whenComplete((read, failure) -> waiting.remove(position, future));
+        return future;
+    }
+
+    private record Position(int partition, long offset) {}
+}

@@ -1,0 +1,114 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads single records of the topic. Lookups run one at a time, and each uses a separate fetch. Thread-safe. Blocks.
+ */
+final class RecordLookup implements TopicDocuments.Records {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final TopicSettings settings;
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private @Nullable KafkaConsumer<String, byte[]> consumer;
+    private boolean closed;
+
+    RecordLookup(TopicSettings settings) {
+        this.settings = settings;
+    }
+
+    @Override
+    public Optional<byte[]> read(int partition, long offset) {
+        try {
+            if (!lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw timedOut();
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+        try {
+            return read(consumer(), new TopicPartition(settings.topic(), partition), offset);
+        } catch (AuthenticationException e) {
+            // Only a new consumer reads changed key files.
+            closeConsumer();
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Optional<byte[]> read(KafkaConsumer<String, byte[]> from, TopicPartition partition, long offset) {
+        long start = System.nanoTime();
+        from.assign(List.of(partition));
+        try {
+            from.seek(partition, offset);
+            while (System.nanoTime() - start < TIMEOUT.toNanos()) {
+                for (ConsumerRecord<String, byte[]> record : from.poll(POLL)) {
+                    return record.offset() == offset ? Optional.ofNullable(record.value()) : Optional.empty();
+                }
+            }
+            throw timedOut();
+        } catch (OffsetOutOfRangeException e) {
+            return Optional.empty();
+        } finally {
+            // Drops the rest of the fetch.
+            from.unsubscribe();
+        }
+    }
+
+    private TimeoutException timedOut() {
+        return new TimeoutException("A record of topic " + settings.topic() + " was not received in time.");
+    }
+
+    private KafkaConsumer<String, byte[]> consumer() {
+        if (closed) {
+            throw new IllegalStateException("closed");
+        }
+        if (consumer == null) {
+            Map<String, Object> lookup = new HashMap<>(settings.consumer());
+            lookup.computeIfPresent(ConsumerConfig.CLIENT_ID_CONFIG, (name, id) -> id + "-lookup");
+            // A broker always returns at least one batch, however low the limit is. This limit prevents more than one.
+            lookup.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
+            consumer = new KafkaConsumer<>(lookup);
+        }
+        return consumer;
+    }
+
+    private void closeConsumer() {
+        if (consumer != null) {
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+            consumer = null;
+        }
+    }
+
+    /** Waits for a lookup in progress, which takes a few seconds at most. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            closeConsumer();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

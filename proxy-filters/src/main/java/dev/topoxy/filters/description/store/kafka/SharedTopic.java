@@ -1,0 +1,329 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.Backoff;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A topic that this process shares with other proxies. A dedicated thread sets up the topic, reads it and follows it.
+ * The thread retries after every failure until {@link #close}. Thread-safe.
+ */
+final class SharedTopic implements AutoCloseable {
+
+    private static final Backoff RETRY_BACKOFF = Backoff.of(250, 5_000, 0);
+
+    /** Time until the topic is checked again if only an operator can make it usable. */
+    private static final long UNUSABLE_PAUSE_MS = 30_000;
+
+    private static final long READ_BACK_MS = 1_000;
+    private static final int COMPLETION_THREADS = 2;
+    /** How often to check whether the topic was deleted or replaced. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How often to check after a failure. */
+    private static final long EARLY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
+
+    private final TopicSettings settings;
+    private final Sink sink;
+    private final TopicWriter writer;
+    private final ReadPositions positions = new ReadPositions();
+    private final ReadingLag lag = new ReadingLag(System::nanoTime);
+    private final ExecutorService completions = Executors.newFixedThreadPool(COMPLETION_THREADS, task -> {
+        var completion = new Thread(task, "topology-topic-writes");
+        completion.setDaemon(true);
+        return completion;
+    });
+    private final RateLimitedLog warnings;
+    private final CompletableFuture<Void> usable = new CompletableFuture<>();
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+
+    private volatile @Nullable TopicReader reader;
+    private volatile boolean failed;
+
+    /** Receives the records of the topic. */
+    interface Sink {
+
+        /**
+         * Handles a record. Records of a partition arrive in order. Runs on one thread, except for a written record
+         * that could not be read back in time.
+         *
+         * @throws KafkaException if the record must be read again later
+         */
+        void read(TopicRecord record);
+
+        /** Handles a record that was read before. Later records with the same key may have been read since. */
+        default void readAgain(TopicRecord record) {}
+
+        /** Called when the reader has caught up with the records that existed when it started. */
+        default void readAll() {}
+
+        /** Returns whether to read the topic again from its beginning. If true, the caller must do so. */
+        default boolean shouldReread() {
+            return false;
+        }
+
+        /** Called when the topic was deleted or has lost records. Those that still exist are read again. */
+        default void startOver() {}
+    }
+
+    /** Starts reading the topic. */
+    SharedTopic(TopicSettings settings, Sink sink) {
+        this.settings = settings;
+        this.sink = sink;
+        this.warnings = new RateLimitedLog(log, settings.purpose().warningInterval());
+        this.writer = new TopicWriter(settings);
+        this.thread = new Thread(this::run, "topology-topic");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /**
+     * Waits until the topic has been found or created. Gives up after the timeout if the cluster cannot be reached.
+     *
+     * @throws TopicUnusableException if waiting longer cannot help
+     */
+    void awaitUsable(long timeoutMs) throws TopicUnusableException {
+        try {
+            usable.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TopicUnusableException unusable) {
+                throw unusable;
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            log.warn(
+                    "Topic {} could not be reached within {} ms. Topology descriptions are unavailable until the"
+                            + " connection succeeds. Other traffic is not affected.",
+                    settings.topic(),
+                    timeoutMs);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Completes when all records that were in the topic at the start have been passed to the sink. Fails if this object
+     * is closed first.
+     */
+    CompletableFuture<Void> ready() {
+        return ready;
+    }
+
+    /**
+     * Writes a record and waits until it has been read back. The sink then knows this record and all records before it.
+     * A record that all in-sync replicas acknowledged counts as written, even if it cannot be read back in time. In
+     * that case it is passed to the sink directly.
+     *
+     * @return the written record. Completes on a thread of this class, which may block for a short time. Fails like
+     *     {@link TopicWriter#write}
+     */
+    CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
+        return writer.write(record)
+                .whenComplete((written, failure) -> {
+                    if (failure != null && !(failure instanceof RecordTooLargeException)) {
+                        failed = true;
+                    }
+                })
+                .thenCompose(written -> positions
+                        .awaitRead(written.partition(), written.offset())
+                        .completeOnTimeout(false, READ_BACK_MS, TimeUnit.MILLISECONDS)
+                        .thenApplyAsync(read -> acknowledged(written, read), completions));
+    }
+
+    private TopicRecord acknowledged(TopicRecord record, boolean read) {
+        if (!read) {
+            sink.read(record);
+        }
+        return record;
+    }
+
+    /**
+     * Writes a record without waiting until it has been read back.
+     *
+     * @return the written record. Fails like {@link TopicWriter#write}
+     */
+    CompletableFuture<TopicRecord> send(ProducerRecord<String, byte[]> record) {
+        return writer.write(record);
+    }
+
+    String name() {
+        return settings.topic();
+    }
+
+    /** Returns the maximum record size of the topic, for use in a message. */
+    CompletableFuture<String> maxMessageBytes() {
+        return TopicSetup.maxMessageBytes(settings);
+    }
+
+    /** Returns how far this process lags behind the topic. */
+    TopologyHistory.Lag lag() {
+        return lag.current();
+    }
+
+    private void run() {
+        int attempt = 0;
+        Optional<Uuid> before = Optional.empty();
+        boolean truncated = false;
+        while (!isClosed()) {
+            try {
+                Uuid id = TopicSetup.ensure(settings);
+                usable.complete(null);
+                if (truncated || (before.isPresent() && !before.get().equals(id))) {
+                    positions.startOver();
+                    sink.startOver();
+                }
+                truncated = false;
+                before = Optional.of(id);
+                follow(id);
+                attempt = 0;
+            } catch (TopicUnusableException e) {
+                usable.completeExceptionally(e);
+                warn(e);
+                pause(UNUSABLE_PAUSE_MS);
+                continue;
+            } catch (OffsetOutOfRangeException e) {
+                // For example after an unclean leader election. New records can have the offsets of lost ones.
+                truncated = true;
+                warn(e);
+            } catch (ExecutionException | RuntimeException e) {
+                warn(e);
+            } catch (InterruptedException e) {
+                return;
+            }
+            pause(RETRY_BACKOFF.delayMs(attempt++));
+        }
+    }
+
+    /**
+     * Reads until this object is closed or the topic with the given id no longer exists.
+     *
+     * @throws OffsetOutOfRangeException if the topic has lost records
+     * @throws AuthenticationException if a broker or its certificate was rejected; only a new client reads changed key
+     *     files
+     */
+    private void follow(Uuid id) throws InterruptedException {
+        long start = System.nanoTime();
+        long checkedAt = start;
+        boolean readAll = false;
+        try (TopicReader opened = new TopicReader(settings, this::pass)) {
+            reader = opened;
+            while (!isClosed()) {
+                long unchecked = System.nanoTime() - checkedAt;
+                if (unchecked > CHECK_NANOS || (failed && unchecked > EARLY_CHECK_NANOS)) {
+                    failed = false;
+                    if (isGone(id)) {
+                        return;
+                    }
+                    checkedAt = System.nanoTime();
+                    if (readAll && sink.shouldReread()) {
+                        opened.startOver();
+                        readAll = false;
+                    }
+                }
+                try {
+                    if (opened.poll() && !readAll) {
+                        readAll = true;
+                        sink.readAll();
+                        if (ready.complete(null)) {
+                            log.info(
+                                    "Topic {} has been read in {} ms",
+                                    settings.topic(),
+                                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+                        }
+                    }
+                    lag.update(opened::unread);
+                } catch (WakeupException e) {
+                    return;
+                } catch (OffsetOutOfRangeException | AuthenticationException e) {
+                    throw e;
+                } catch (KafkaException e) {
+                    failed = true;
+                    warn(e);
+                    pause(RETRY_BACKOFF.initialMs());
+                }
+            }
+        }
+    }
+
+    private boolean isGone(Uuid id) throws InterruptedException {
+        try {
+            return !TopicSetup.exists(settings, id);
+        } catch (TopicUnusableException | ExecutionException | KafkaException e) {
+            warn(e);
+            return false;
+        }
+    }
+
+    private void pass(TopicRecord record) {
+        if (positions.isRead(record.partition(), record.offset())) {
+            sink.readAgain(record);
+        } else {
+            sink.read(record);
+        }
+        positions.read(record.partition(), record.offset());
+    }
+
+    private void warn(Exception failure) {
+        Throwable cause =
+                failure instanceof ExecutionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (!isClosed()) {
+            warnings.warn(
+                    cause.getClass().getName(),
+                    "Cannot read {} from topic {}. Retrying: {}",
+                    settings.purpose().content(),
+                    settings.topic(),
+                    cause instanceof TopicUnusableException ? String.valueOf(cause.getMessage()) : cause.toString());
+        }
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private void pause(long ms) {
+        try {
+            boolean unused = closed.await(ms, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Closes the clients. Takes a few seconds at most, even if the brokers do not respond. */
+    @Override
+    public void close() {
+        closed.countDown();
+        ready.completeExceptionally(new IllegalStateException("closed"));
+        TopicReader open = reader;
+        if (open != null) {
+            open.wakeUp();
+        }
+        writer.close();
+        try {
+            thread.join(2_000);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        completions.shutdown();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Reads all partitions of the topic, including those that are added later, and follows new records. Starts with the
+ * first record or with the next one, depending on the purpose of the topic. Not thread-safe, except for
+ * {@link #wakeUp}.
+ */
+final class TopicReader implements AutoCloseable {
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    /** Short, because a poll of an empty topic returns nothing and its end is already known. */
+    private static final Duration FIRST_POLLS = Duration.ofMillis(50);
+
+    /** Same duration as a poll without new records. */
+    private static final Duration LAG_TIMEOUT = POLL;
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final String topic;
+    private final boolean startsAtEnd;
+    private final KafkaConsumer<String, byte[]> consumer;
+    private final Consumer<TopicRecord> sink;
+
+    /** Partitions with a backlog, and the end offset that each had when it was first seen. */
+    private final Map<TopicPartition, Long> unread = new LinkedHashMap<>();
+
+    /** The partition whose backlog is being read. The others are paused. */
+    private Optional<TopicPartition> reading = Optional.empty();
+
+    TopicReader(TopicSettings settings, Consumer<TopicRecord> sink) {
+        this.topic = settings.topic();
+        this.startsAtEnd = settings.purpose().startsAtEnd();
+        this.consumer = new KafkaConsumer<>(settings.consumer());
+        this.sink = sink;
+    }
+
+    /**
+     * Passes the next record to the sink. Waits up to one second if there is none. Can be called again after a failure
+     * without losing records.
+     *
+     * @return whether the reader has caught up with the records that existed when the partitions were first seen
+     * @throws org.apache.kafka.clients.consumer.OffsetOutOfRangeException if the topic has lost records; this reader
+     *     can then no longer be used
+     */
+    boolean poll() {
+        assignNewPartitions();
+        readOneByOne();
+        for (ConsumerRecord<String, byte[]> record : consumer.poll(unread.isEmpty() ? POLL : FIRST_POLLS)) {
+            // A record without a key belongs to no group.
+            if (record.key() != null) {
+                pass(record);
+            }
+        }
+        unread.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+        return unread.isEmpty();
+    }
+
+    private void pass(ConsumerRecord<String, byte[]> record) {
+        try {
+            sink.accept(TopicRecord.of(record));
+        } catch (KafkaException e) {
+            consumer.seek(new TopicPartition(topic, record.partition()), record.offset());
+            throw e;
+        }
+    }
+
+    /**
+     * Reads the backlog of one partition at a time, because the consumer keeps a fetch of each active partition in
+     * memory.
+     */
+    private void readOneByOne() {
+        Optional<TopicPartition> first = unread.keySet().stream().findFirst();
+        if (!first.equals(reading)) {
+            reading = first;
+            consumer.resume(consumer.assignment());
+            first.ifPresent(partition -> consumer.pause(consumer.assignment().stream()
+                    .filter(other -> !other.equals(partition))
+                    .toList()));
+        }
+    }
+
+    /** Reads all partitions again from their first record. */
+    void startOver() {
+        unread.putAll(consumer.endOffsets(consumer.assignment()));
+        consumer.seekToBeginning(consumer.assignment());
+    }
+
+    private void assignNewPartitions() {
+        List<TopicPartition> added = new ArrayList<>();
+        List<PartitionInfo> partitions = consumer.partitionsFor(topic);
+        if (partitions.isEmpty()) {
+            throw new UnknownTopicOrPartitionException("the topic no longer exists");
+        }
+        for (PartitionInfo info : partitions) {
+            var partition = new TopicPartition(topic, info.partition());
+            if (!consumer.assignment().contains(partition)) {
+                added.add(partition);
+            }
+        }
+        if (!added.isEmpty()) {
+            // Requested before any change. A failure here leaves the state as it was.
+            Map<TopicPartition, Long> ends = consumer.endOffsets(added);
+            List<TopicPartition> all = new ArrayList<>(consumer.assignment());
+            all.addAll(added);
+            consumer.assign(all);
+            if (startsAtEnd) {
+                ends.forEach(consumer::seek);
+            } else {
+                consumer.seekToBeginning(added);
+                unread.putAll(ends);
+            }
+            reading = Optional.empty();
+        }
+    }
+
+    /** Returns the number of unread records in all partitions. Empty if the partition leaders cannot be reached. */
+    OptionalLong unread() {
+        try {
+            Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment(), LAG_TIMEOUT);
+            long unread = 0;
+            for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+                unread += Math.max(0, end.getValue() - consumer.position(end.getKey(), LAG_TIMEOUT));
+            }
+            return OptionalLong.of(unread);
+        } catch (TimeoutException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Interrupts a poll in progress, which then fails. */
+    void wakeUp() {
+        consumer.wakeup();
+    }
+
+    @Override
+    public void close() {
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+    }
+}

@@ -1,0 +1,60 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+
+/**
+ * A record of the topic.
+ *
+ * @param value the value; empty if the record deletes the key
+ * @param timestampMs the time of the write, in milliseconds since the epoch
+ * @param after the offset of the last record with this key that the writer knew, or -1 if it knew none; empty if the
+ *     writer did not specify it
+ */
+record TopicRecord(
+        String key, Optional<byte[]> value, int partition, long offset, long timestampMs, OptionalLong after) {
+
+    /** The name of the header that contains {@link #after}. */
+    private static final String AFTER = "after";
+
+    static TopicRecord of(ConsumerRecord<String, byte[]> record) {
+        return new TopicRecord(
+                record.key(),
+                Optional.ofNullable(record.value()),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                after(record.headers()));
+    }
+
+    /** Returns the record as it was written. */
+    static TopicRecord of(ProducerRecord<String, byte[]> record, RecordMetadata written) {
+        return new TopicRecord(
+                record.key(),
+                Optional.ofNullable(record.value()),
+                written.partition(),
+                written.offset(),
+                written.timestamp(),
+                after(record.headers()));
+    }
+
+    private static OptionalLong after(Headers headers) {
+        Header header = headers.lastHeader(AFTER);
+        byte[] value = header == null ? null : header.value();
+        return value == null || value.length != Long.BYTES
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteBuffer.wrap(value).getLong());
+    }
+
+    /** Adds {@link #after} to a record that is about to be written. */
+    static void addAfter(ProducerRecord<String, byte[]> record, long offset) {
+        record.headers()
+                .add(AFTER, ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
+    }
+}

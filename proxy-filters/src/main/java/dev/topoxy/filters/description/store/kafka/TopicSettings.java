@@ -1,0 +1,320 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.StoreConfigKeys;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * Settings of the topic and of the Kafka clients that use it.
+ *
+ * @param purpose what the topic contains
+ * @param partitions the number of partitions if the topic is created
+ * @param replicationFactor the replication factor if the topic is created; -1 for the broker's default
+ * @param maxMessageBytes {@code max.message.bytes} if the topic is created
+ * @param startTimeoutMs how long the proxy waits for the topic when it starts, in milliseconds
+ */
+record TopicSettings(
+        Purpose purpose,
+        String topic,
+        int partitions,
+        short replicationFactor,
+        int maxMessageBytes,
+        long startTimeoutMs,
+        Map<String, Object> admin,
+        Map<String, Object> producer,
+        Map<String, Object> consumer) {
+
+    static final String TOPIC = "topic";
+    static final String FLEET_TOPIC = "fleet.topic";
+    static final String PARTITIONS = "partitions";
+    static final String REPLICATION_FACTOR = "replication.factor";
+    static final String MAX_MESSAGE_BYTES = "max.message.bytes";
+    static final String START_TIMEOUT_MS = "start.timeout.ms";
+
+    private static final String CLIENT = "client.";
+    private static final String ADMIN = "admin.";
+    private static final String PRODUCER = "producer.";
+    private static final String CONSUMER = "consumer.";
+
+    static final String DEFAULT_TOPIC = "__topoxy_topologies";
+    static final String DEFAULT_FLEET_TOPIC = "__topoxy_fleet";
+
+    /** What a topic contains. Decides how it is created and read. */
+    enum Purpose {
+        DESCRIPTIONS(TOPIC, "topology descriptions", TopicConfig.CLEANUP_POLICY_COMPACT, Duration.ofMinutes(1)),
+        /** The proxy works without this topic, so problems with it are logged less often. */
+        FLEET(
+                FLEET_TOPIC,
+                "live metrics and members of other proxies",
+                TopicConfig.CLEANUP_POLICY_DELETE,
+                Duration.ofHours(1));
+
+        private final String setting;
+        private final String content;
+        private final String cleanupPolicy;
+        private final Duration warningInterval;
+
+        Purpose(String setting, String content, String cleanupPolicy, Duration warningInterval) {
+            this.setting = setting;
+            this.content = content;
+            this.cleanupPolicy = cleanupPolicy;
+            this.warningInterval = warningInterval;
+        }
+
+        /** Returns the setting that names the topic. */
+        String setting() {
+            return setting;
+        }
+
+        /** Returns a description of the content for messages. */
+        String content() {
+            return content;
+        }
+
+        String cleanupPolicy() {
+            return cleanupPolicy;
+        }
+
+        /** Returns the time between two identical warnings. */
+        Duration warningInterval() {
+            return warningInterval;
+        }
+
+        /** Returns how long a new topic keeps records. Empty if they are kept until they are replaced. */
+        Optional<Duration> retention() {
+            return this == FLEET ? Optional.of(Duration.ofMinutes(10)) : Optional.empty();
+        }
+
+        /** Returns whether to read only new records. */
+        boolean startsAtEnd() {
+            return this == FLEET;
+        }
+    }
+
+    private static final String BOOTSTRAP_SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+
+    private static final ConfigDef DEFINITION = HistoryStore.configDef()
+            .define(
+                    TOPIC,
+                    ConfigDef.Type.STRING,
+                    DEFAULT_TOPIC,
+                    Importance.MEDIUM,
+                    "Name of the topic. It is created if it does not exist.")
+            .define(
+                    FLEET_TOPIC,
+                    ConfigDef.Type.STRING,
+                    DEFAULT_FLEET_TOPIC,
+                    Importance.MEDIUM,
+                    "Name of the topic through which proxies share live metrics and members. Empty to disable this.")
+            .define(
+                    PARTITIONS,
+                    ConfigDef.Type.INT,
+                    1,
+                    Range.atLeast(1),
+                    Importance.LOW,
+                    "Number of partitions of a new topic.")
+            .define(
+                    REPLICATION_FACTOR,
+                    ConfigDef.Type.SHORT,
+                    (short) -1,
+                    Importance.MEDIUM,
+                    "Replication factor of a new topic. -1 means the default of the brokers.")
+            .define(
+                    MAX_MESSAGE_BYTES,
+                    ConfigDef.Type.INT,
+                    5 * 1024 * 1024,
+                    Range.atLeast(1),
+                    Importance.LOW,
+                    "Largest record of a new topic, in bytes.")
+            .define(
+                    START_TIMEOUT_MS,
+                    ConfigDef.Type.LONG,
+                    5_000L,
+                    Range.atLeast(0),
+                    Importance.LOW,
+                    "Time limit for checking the topic when the proxy starts, in milliseconds.")
+            .define(
+                    BOOTSTRAP_SERVERS,
+                    ConfigDef.Type.STRING,
+                    "",
+                    Importance.MEDIUM,
+                    "Brokers of the cluster that has the topic. By default, the brokers of the proxied cluster.");
+
+    TopicSettings {
+        admin = Map.copyOf(admin);
+        producer = Map.copyOf(producer);
+        consumer = Map.copyOf(consumer);
+    }
+
+    /** Returns the configuration keys. Their validation does not connect to anything. */
+    static StoreConfigKeys keys(String clusterServers) {
+        ConfigDef admin = AdminClientConfig.configDef();
+        ConfigDef producer = ProducerConfig.configDef();
+        ConfigDef consumer = ConsumerConfig.configDef();
+        return StoreConfigKeys.of(DEFINITION)
+                .with(CLIENT, admin, producer, consumer)
+                .with(ADMIN, admin)
+                .with(PRODUCER, producer)
+                .with(CONSUMER, consumer)
+                .withCheck(config -> of(config, clusterServers))
+                .withFileCheck(config -> of(config, clusterServers).unusable(config));
+    }
+
+    /**
+     * Parses the settings of the plugin. Settings with the prefix {@code client.} apply to all Kafka clients. Settings
+     * with the prefix {@code producer.}, {@code consumer.} or {@code admin.} apply to one of them.
+     *
+     * @param clusterServers the bootstrap servers to use if the settings have no {@code bootstrap.servers}; may be
+     *     empty
+     */
+    static TopicSettings of(Map<String, ?> configs, String clusterServers) {
+        var config = new AbstractConfig(DEFINITION, configs, false);
+        String named = config.getString(BOOTSTRAP_SERVERS);
+        String servers = named.isBlank() ? clusterServers : named;
+        if (servers.isBlank()) {
+            throw new ConfigException(BOOTSTRAP_SERVERS + " is missing: list brokers of the cluster with the topic");
+        }
+        short replicas = config.getShort(REPLICATION_FACTOR);
+        if (replicas != -1 && replicas < 1) {
+            throw new ConfigException(REPLICATION_FACTOR, replicas, "must be -1 or at least 1");
+        }
+        Map<String, Object> common = new HashMap<>();
+        common.put(BOOTSTRAP_SERVERS, servers);
+        // Must be unique, because Kafka registers each client id in the JVM and several clusters may have this store.
+        common.put(CommonClientConfigs.CLIENT_ID_CONFIG, "topoxy-store-" + UUID.randomUUID());
+        // Limits how often the clients reconnect to a broker that is down, and how often they log it.
+        common.put(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, 250);
+        common.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000);
+        common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
+        common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 5_000);
+        var settings = new TopicSettings(
+                Purpose.DESCRIPTIONS,
+                config.getString(TOPIC),
+                config.getInt(PARTITIONS),
+                replicas,
+                config.getInt(MAX_MESSAGE_BYTES),
+                config.getLong(START_TIMEOUT_MS),
+                adminSettings(config, common),
+                producerSettings(config, common),
+                consumerSettings(config, common));
+        settings.checkClientSettings();
+        return settings;
+    }
+
+    /** Returns the settings of the topic through which proxies share members and metrics. Empty if it is disabled. */
+    static Optional<TopicSettings> fleet(Map<String, ?> configs, String clusterServers) {
+        String name = new AbstractConfig(DEFINITION, configs, false).getString(FLEET_TOPIC);
+        if (name.isBlank()) {
+            return Optional.empty();
+        }
+        TopicSettings store = of(configs, clusterServers);
+        return Optional.of(new TopicSettings(
+                Purpose.FLEET,
+                name,
+                1,
+                store.replicationFactor,
+                store.maxMessageBytes,
+                store.startTimeoutMs,
+                store.admin,
+                store.producer,
+                store.consumer));
+    }
+
+    /** Rejects values that are invalid for a Kafka client before anything connects. */
+    private void checkClientSettings() {
+        new AdminClientConfig(admin);
+        new ProducerConfig(producer);
+        new ConsumerConfig(consumer);
+    }
+
+    /** Returns the problems with the security settings of the clients, by the keys that the user configured. */
+    private Map<String, String> unusable(Map<String, String> written) {
+        Map<String, String> problems = new TreeMap<>();
+        Map.of(
+                        ADMIN,
+                        new AdminClientConfig(admin),
+                        PRODUCER,
+                        new ProducerConfig(producer),
+                        CONSUMER,
+                        new ConsumerConfig(consumer))
+                .forEach((prefix, config) -> new ClientSecurity(config)
+                        .problem()
+                        .ifPresent(problem -> problems.put(
+                                (written.containsKey(prefix + problem.key()) ? prefix : CLIENT) + problem.key(),
+                                problem.text())));
+        return problems;
+    }
+
+    private static Map<String, Object> adminSettings(AbstractConfig config, Map<String, Object> common) {
+        Map<String, Object> settings = new HashMap<>(common);
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
+        addUserSettings(settings, config, ADMIN);
+        return settings;
+    }
+
+    private static Map<String, Object> producerSettings(AbstractConfig config, Map<String, Object> common) {
+        Map<String, Object> settings = new HashMap<>(common);
+        // The total is below the default plugin.timeout.ms. Clients therefore receive the broker's error, not a
+        // timeout.
+        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 3_000);
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_500);
+        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 5_000);
+        settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
+        // The topic limits the size of descriptions, not the producer.
+        settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 64 * 1024 * 1024);
+        settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 64L * 1024 * 1024);
+        addUserSettings(settings, config, PRODUCER);
+        settings.put(ProducerConfig.ACKS_CONFIG, "all");
+        settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
+        settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
+        settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        return settings;
+    }
+
+    private static Map<String, Object> consumerSettings(AbstractConfig config, Map<String, Object> common) {
+        Map<String, Object> settings = new HashMap<>(common);
+        settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
+        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
+        settings.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 30_000);
+        // The consumer keeps a whole fetch in memory, and the heap may be small. A larger record arrives alone in its
+        // fetch.
+        settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 512 * 1024);
+        settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 512 * 1024);
+        addUserSettings(settings, config, CONSUMER);
+        // Otherwise the consumer fetches more while the last records are still being processed.
+        settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
+        // Otherwise the consumer would continue silently after the topic has lost records.
+        settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+        settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+        settings.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, StringDeserializer.class);
+        settings.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+        settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
+        return settings;
+    }
+
+    private static void addUserSettings(Map<String, Object> settings, AbstractConfig config, String prefix) {
+        settings.putAll(config.originalsWithPrefix(CLIENT));
+        settings.putAll(config.originalsWithPrefix(prefix));
+    }
+}

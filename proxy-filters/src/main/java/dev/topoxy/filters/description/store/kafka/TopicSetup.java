@@ -1,0 +1,248 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ensures that the topic exists, has the required cleanup policy and can be accessed, before it is read or written.
+ * Each method uses a new admin client.
+ */
+final class TopicSetup {
+
+    private static final Logger log = LoggerFactory.getLogger(TopicSetup.class);
+
+    private static final String UNCOMPRESSED = "uncompressed";
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Admin admin;
+    private final TopicSettings settings;
+
+    private TopicSetup(Admin admin, TopicSettings settings) {
+        this.admin = admin;
+        this.settings = settings;
+    }
+
+    /**
+     * Creates the topic if it does not exist. Blocks up to the timeouts of the admin client.
+     *
+     * @return the id of the topic, which changes if the topic is deleted and created again
+     * @throws ExecutionException if the cluster currently cannot be reached; a retry may succeed
+     */
+    static Uuid ensure(TopicSettings settings) throws TopicUnusableException, ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(settings.admin())) {
+            return new TopicSetup(admin, settings).ensure();
+        }
+    }
+
+    /** Returns whether the topic exists and has the given id. Blocks like {@link #ensure}. */
+    static boolean exists(TopicSettings settings, Uuid id)
+            throws TopicUnusableException, ExecutionException, InterruptedException {
+        try (Admin admin = Admin.create(settings.admin())) {
+            return new TopicSetup(admin, settings)
+                    .describe()
+                    .filter(topic -> topic.topicId().equals(id))
+                    .isPresent();
+        }
+    }
+
+    /** Returns {@code max.message.bytes} of the topic, for use in a message. Does not block. */
+    static CompletableFuture<String> maxMessageBytes(TopicSettings settings) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, settings.topic());
+        Admin admin = Admin.create(settings.admin());
+        return admin.describeConfigs(List.of(resource))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .thenApply(configs -> value(configs.get(resource), TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
+                .thenApply(limit -> limit.isEmpty() ? "unknown" : limit)
+                .exceptionally(failure -> "unknown, " + failure.getMessage())
+                .whenCompleteAsync((limit, failure) -> admin.close(CLOSE_TIMEOUT));
+    }
+
+    private Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
+        try {
+            Optional<TopicDescription> existing = describe();
+            if (existing.isPresent()) {
+                checkAllowed(existing.get());
+                checkCleanup();
+                return existing.get().topicId();
+            }
+            return create();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthenticationException refused) {
+                throw new TopicUnusableException(
+                        "the cluster of " + name() + " rejected the login (" + refused.getMessage()
+                                + "): check the settings that start with client. in plugin.config",
+                        refused);
+            }
+            throw e;
+        }
+    }
+
+    private Optional<TopicDescription> describe()
+            throws TopicUnusableException, ExecutionException, InterruptedException {
+        try {
+            return Optional.ofNullable(admin.describeTopics(
+                            List.of(settings.topic()), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .allTopicNames()
+                    .get()
+                    .get(settings.topic()));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                return Optional.empty();
+            }
+            if (e.getCause() instanceof AuthorizationException) {
+                throw new TopicUnusableException(
+                        name() + " is not accessible to the proxy's user: grant it Describe, DescribeConfigs, Read and"
+                                + " Write on the topic, and Create if the topic does not exist",
+                        e.getCause());
+            }
+            if (e.getCause() instanceof InvalidTopicException) {
+                throw new TopicUnusableException(
+                        name() + " has an invalid name: use up to 249 letters, digits, '.', '_' and '-'", e.getCause());
+            }
+            throw e;
+        }
+    }
+
+    private void checkAllowed(TopicDescription description) throws TopicUnusableException {
+        Set<AclOperation> allowed = description.authorizedOperations();
+        if (allowed == null) {
+            return;
+        }
+        List<AclOperation> missing = new ArrayList<>(List.of(AclOperation.READ, AclOperation.WRITE));
+        missing.removeAll(allowed);
+        if (!missing.isEmpty()) {
+            throw new TopicUnusableException(name() + " exists, but the proxy's user lacks " + missing
+                    + " on it: grant it Describe, DescribeConfigs, Read and Write");
+        }
+    }
+
+    private void checkCleanup() throws TopicUnusableException, ExecutionException, InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, settings.topic());
+        String policy;
+        String compression;
+        try {
+            Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+            policy = value(config, TopicConfig.CLEANUP_POLICY_CONFIG);
+            compression = value(config, TopicConfig.COMPRESSION_TYPE_CONFIG);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                log.info(
+                        "Cannot check whether {} has {}={}. Assuming that it does. Grant the proxy's user"
+                                + " DescribeConfigs on it.",
+                        name(),
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        settings.purpose().cleanupPolicy());
+                return;
+            }
+            throw e;
+        }
+        String needed = settings.purpose().cleanupPolicy();
+        if (!List.of(policy.split("\\s*,\\s*", -1)).contains(needed)) {
+            throw new TopicUnusableException(name() + " has " + TopicConfig.CLEANUP_POLICY_CONFIG + "=" + policy
+                    + ", but needs " + needed + ": change it, or choose another topic with "
+                    + settings.purpose().setting());
+        }
+        if (!compression.equals(UNCOMPRESSED)) {
+            log.warn(
+                    "The {} has {}={}. A small compressed record can exhaust the heap of the proxy. Set it to {}.",
+                    name(),
+                    TopicConfig.COMPRESSION_TYPE_CONFIG,
+                    compression,
+                    UNCOMPRESSED);
+        }
+    }
+
+    private static String value(@Nullable Config config, String name) {
+        ConfigEntry entry = config == null ? null : config.get(name);
+        return entry == null || entry.value() == null ? "" : entry.value();
+    }
+
+    private Uuid create() throws TopicUnusableException, ExecutionException, InterruptedException {
+        Optional<Short> replicas =
+                settings.replicationFactor() < 0 ? Optional.empty() : Optional.of(settings.replicationFactor());
+        NewTopic topic =
+                new NewTopic(settings.topic(), Optional.of(settings.partitions()), replicas).configs(configs());
+        try {
+            Uuid id =
+                    admin.createTopics(List.of(topic)).topicId(settings.topic()).get();
+            log.info("Created {} with {} partitions", name(), settings.partitions());
+            return id;
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof TopicExistsException) {
+                log.debug("Another client has just created {}", name());
+                return describe().orElseThrow(() -> e).topicId();
+            }
+            if (cause instanceof AuthorizationException) {
+                throw new TopicUnusableException(
+                        name() + " does not exist and the proxy's user may not create it: grant it Create on the topic,"
+                                + " or create the topic with cleanup.policy="
+                                + settings.purpose().cleanupPolicy(),
+                        cause);
+            }
+            if (cause instanceof PolicyViolationException || cause instanceof InvalidConfigurationException) {
+                throw new TopicUnusableException(
+                        name() + " does not exist and the cluster refuses to create it (" + cause.getMessage()
+                                + "): create it with cleanup.policy="
+                                + settings.purpose().cleanupPolicy()
+                                + ", or change partitions or replication.factor",
+                        cause);
+            }
+            throw e;
+        }
+    }
+
+    private Map<String, String> configs() {
+        Map<String, String> configs = new HashMap<>(Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                settings.purpose().cleanupPolicy(),
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                Integer.toString(settings.maxMessageBytes()),
+                // Compressed records could need far more heap than max.message.bytes in every proxy.
+                TopicConfig.COMPRESSION_TYPE_CONFIG,
+                UNCOMPRESSED,
+                // Expiry depends on the age of records, and the clocks of proxies differ.
+                TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG,
+                "LogAppendTime"));
+        settings.purpose().retention().ifPresent(retention -> {
+            String ms = Long.toString(retention.toMillis());
+            configs.put(TopicConfig.RETENTION_MS_CONFIG, ms);
+            // Brokers only delete whole segments.
+            configs.put(TopicConfig.SEGMENT_MS_CONFIG, ms);
+        });
+        return configs;
+    }
+
+    private String name() {
+        return "topic " + settings.topic();
+    }
+}

@@ -1,0 +1,18 @@
+package dev.topoxy.filters.description.store.kafka;
+
+/**
+ * Thrown when the topic cannot be used until an operator changes the topic or the permissions of the proxy. The message
+ * describes the required change.
+ */
+final class TopicUnusableException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    TopicUnusableException(String message) {
+        super(message);
+    }
+
+    TopicUnusableException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes records that all in-sync replicas must acknowledge. Replaces the producer after errors that are neither
+ * retriable nor caused by the record size, because a producer cannot recover from some of them, such as a failed
+ * authentication. Thread-safe.
+ */
+final class TopicWriter implements AutoCloseable {
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final TopicSettings settings;
+    private @Nullable Producer<String, byte[]> current;
+    private boolean closed;
+
+    TopicWriter(TopicSettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Writes one record. Blocks for up to {@code max.block.ms} if the brokers cannot be reached.
+     *
+     * @return the record as written to the topic. Completes on a thread of the producer. Fails with
+     *     {@link RecordTooLargeException} if the record is too large for the topic
+     */
+    CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
+        var written = new CompletableFuture<TopicRecord>();
+        try {
+            Producer<String, byte[]> producer = producer();
+            Future<RecordMetadata> unused = producer.send(record, (metadata, failure) -> {
+                if (failure == null) {
+                    written.complete(TopicRecord.of(record, metadata));
+                } else {
+                    written.completeExceptionally(failure);
+                    replaceIfBroken(producer, failure);
+                }
+            });
+        } catch (RuntimeException e) {
+            written.completeExceptionally(e);
+        }
+        return written;
+    }
+
+    private void replaceIfBroken(Producer<String, byte[]> producer, Throwable failure) {
+        if (!(failure instanceof RetriableException)
+                && !(failure instanceof RecordTooLargeException)
+                && forget(producer)) {
+            // Runs on another thread, because a producer must not be closed on its callback thread.
+            CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> producer.close(CLOSE_TIMEOUT));
+        }
+    }
+
+    private synchronized Producer<String, byte[]> producer() {
+        if (closed) {
+            throw new IllegalStateException("closed");
+        }
+        if (current == null) {
+            current = new KafkaProducer<>(settings.producer());
+        }
+        return current;
+    }
+
+    private synchronized boolean forget(Producer<String, byte[]> producer) {
+        if (current != producer) {
+            return false;
+        }
+        current = null;
+        return true;
+    }
+
+    private synchronized Optional<Producer<String, byte[]>> end() {
+        closed = true;
+        Optional<Producer<String, byte[]>> last = Optional.ofNullable(current);
+        current = null;
+        return last;
+    }
+
+    /** Closes the producer. Waits up to two seconds for records in progress. */
+    @Override
+    public void close() {
+        end().ifPresent(producer -> producer.close(CLOSE_TIMEOUT));
+    }
+}

@@ -1,0 +1,272 @@
+package dev.topoxy.filters.group;
+
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of one streams group and their tasks, as learned from heartbeats. Clients and brokers only send fields
+ * that have changed, so the tasks of a member may be unknown for a while after the proxy has started.
+ *
+ * <p>A typical member with ten tasks uses about 1.5 KB of heap. Thread-safe.
+ */
+public final class GroupMembers {
+
+    private static final int MAX_MEMBERS = 1_000;
+
+    /**
+     * Time without heartbeats after which a member counts as removed. This is the longest session timeout that brokers
+     * allow by default. They do not send the actual timeout to clients.
+     */
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+
+    /** Time after a change of the group until its members are counted, so that one request covers many changes. */
+    private static final Duration COUNT_DELAY = Duration.ofSeconds(10);
+
+    /** Time until the broker is asked again if it did not describe the group. */
+    private static final Duration COUNT_AGAIN = Duration.ofMinutes(5);
+
+    /** Members in the order of their last heartbeats. */
+    private final Map<String, Member> members = new LinkedHashMap<>();
+
+    private final RebalanceLog rebalances = new RebalanceLog();
+    private long memberBytes;
+
+    /** Epoch of the group, which changes with its members. */
+    private int epoch;
+
+    private int countedEpoch;
+    private int processes;
+    private Instant countAt = Instant.MAX;
+
+    /** Records a heartbeat that the broker accepted, unless the member leaves with it. */
+    public synchronized void heartbeat(
+            StreamsGroupHeartbeatRequestData request,
+            StreamsGroupHeartbeatResponseData response,
+            AuthorizableRequestContext client,
+            Instant now) {
+        boolean joins = request.memberEpoch() == 0;
+        if (response.memberEpoch() > epoch || joins) {
+            epoch = response.memberEpoch();
+            countAt = now.plus(COUNT_DELAY);
+        }
+        Member known = members.get(request.memberId());
+        if (joins && known != null && !known.active().isEmpty()) {
+            // The member has released its tasks, because the broker had removed it from the group.
+            removed(known.id(), now);
+            known = null;
+        }
+        if (known == null
+                && (members.size() == MAX_MEMBERS || request.memberId().length() > Member.MAX_CHARS)) {
+            return;
+        }
+        Member member = known == null ? Member.of(request, client, now) : known.seen(now);
+        if (known == null && joins) {
+            rebalances.changed(Cause.JOINED, member, now);
+        }
+        if (request.topology() != null && rebalances.isWaiting()) {
+            rebalances.forgetWaitingOutside(request.topology().subtopologies().stream()
+                    .map(StreamsGroupHeartbeatRequestData.Subtopology::subtopologyId)
+                    .collect(Collectors.toSet()));
+        }
+        if (response.activeTasks() != null) {
+            Tasks assigned = Tasks.assigned(response);
+            reassign(member, assigned, Duration.ofMillis(response.heartbeatIntervalMs()), now);
+            member = member.with(assigned);
+        } else if (request.activeTasks() != null && !joins) {
+            member = member.with(member.tasks().orElseGet(() -> Tasks.owned(request)));
+        }
+        if (request.activeTasks() != null && rebalances.isWaiting()) {
+            Set<String> active = new HashSet<>(member.active());
+            rebalances.started(
+                    Tasks.owned(request.activeTasks()).filter(active::contains).collect(Collectors.toSet()), now);
+        }
+        put(member);
+        removeSilent(now);
+    }
+
+    /** Records which of the active tasks the member loses, and which other members have lost the ones that it gets. */
+    private void reassign(Member member, Tasks assigned, Duration heartbeatInterval, Instant now) {
+        Set<String> active = new HashSet<>(assigned.active());
+        rebalances.stopped(
+                member.active().stream().filter(task -> !active.contains(task)).toList(), now, now);
+        active.removeAll(member.active());
+        if (active.isEmpty()) {
+            return;
+        }
+        for (Member other : List.copyOf(members.values())) {
+            List<String> lost = other.id().equals(member.id())
+                    ? List.of()
+                    : other.active().stream().filter(active::contains).toList();
+            if (lost.isEmpty()) {
+                continue;
+            }
+            // Members release tasks before others get them. This one did not, so the broker has removed it, or it now
+            // uses another proxy.
+            if (other.lastSeen().plus(heartbeatInterval).isBefore(now)) {
+                removed(other.id(), now);
+            } else {
+                rebalances.stopped(lost, other.lastSeen(), now);
+                drop(other.id());
+            }
+        }
+    }
+
+    /**
+     * Returns whether the caller must ask the broker to describe the group, because its members have changed. Returns
+     * true to one caller at a time.
+     */
+    public synchronized boolean startCounting(Instant now) {
+        if (epoch == countedEpoch || now.isBefore(countAt)) {
+            return false;
+        }
+        countAt = now.plus(COUNT_AGAIN);
+        return true;
+    }
+
+    /** Records how the broker describes the group. */
+    public synchronized void described(DescribedGroup group) {
+        countedEpoch = group.groupEpoch();
+        processes = (int) group.members().stream()
+                .map(StreamsGroupDescribeResponseData.Member::processId)
+                .distinct()
+                .count();
+        for (StreamsGroupDescribeResponseData.Member described : group.members()) {
+            Member known = members.get(described.memberId());
+            if (known != null && (known.tasks().isEmpty() || known.processId().isEmpty())) {
+                Member completed = known.with(described);
+                members.replace(known.id(), completed);
+                memberBytes += completed.bytes() - known.bytes();
+            }
+        }
+    }
+
+    /** Records that a member has left the group. */
+    public synchronized void left(String memberId, Instant now) {
+        Member member = drop(memberId);
+        if (member != null) {
+            rebalances.changed(Cause.LEFT, member, now);
+            rebalances.stopped(member.active(), now, now);
+        }
+    }
+
+    /** Records that the broker has removed a member from the group. */
+    public synchronized void removed(String memberId, Instant now) {
+        Member member = drop(memberId);
+        if (member != null) {
+            rebalances.changed(Cause.TIMED_OUT, member, now);
+            rebalances.stopped(member.active(), member.lastSeen(), now);
+        }
+    }
+
+    /**
+     * Records that the broker has removed a member that used another proxy.
+     *
+     * @param remaining the members at all proxies, which have taken over its tasks
+     */
+    public synchronized void removedElsewhere(Member member, List<Member> remaining, Instant now) {
+        rebalances.changed(Cause.TIMED_OUT, member, now);
+        rebalances.stopped(member.active(), member.lastSeen(), now);
+        endInterruptions(remaining);
+    }
+
+    /**
+     * Records members that now send their heartbeats through other proxies. They are still in the group, and process
+     * their tasks.
+     */
+    public synchronized void seenElsewhere(List<Member> others) {
+        for (Member other : others) {
+            Member known = members.get(other.id());
+            if (known != null && known.lastSeen().isBefore(other.lastSeen())) {
+                drop(known.id());
+            }
+        }
+        endInterruptions(others);
+    }
+
+    private void endInterruptions(List<Member> owners) {
+        if (rebalances.isWaiting()) {
+            owners.forEach(owner -> rebalances.started(new HashSet<>(owner.active()), owner.tasksChanged()));
+        }
+    }
+
+    /**
+     * Records the tasks that are being restored, as reported by clients. All other tasks count as restored.
+     *
+     * @param tasks tasks with the reason {@code RESTORING} or {@code STUCK}
+     */
+    public synchronized void restoring(Map<String, Reason> tasks, Instant now) {
+        rebalances.restoring(tasks, now);
+    }
+
+    private void removeSilent(Instant now) {
+        Instant limit = now.minus(MAX_SILENCE);
+        while (!members.isEmpty()) {
+            Member longestSilent = members.values().iterator().next();
+            if (!longestSilent.lastSeen().isBefore(limit)) {
+                break;
+            }
+            removed(longestSilent.id(), now);
+        }
+        rebalances.forgetWaiting(limit);
+    }
+
+    private void put(Member member) {
+        Member before = members.remove(member.id());
+        members.put(member.id(), member);
+        if (before == null) {
+            memberBytes += member.bytes();
+        } else if (!before.tasks().equals(member.tasks())) {
+            memberBytes += member.bytes() - before.bytes();
+        }
+    }
+
+    private @Nullable Member drop(String memberId) {
+        Member member = members.remove(memberId);
+        if (member != null) {
+            memberBytes -= member.bytes();
+        }
+        return member;
+    }
+
+    /**
+     * Returns whether a client can be a member, as far as heartbeats show. Returns true if there were none recently, or
+     * if there are too many members to know all of them.
+     */
+    public synchronized boolean mayContain(String memberId, Instant now) {
+        removeSilent(now);
+        return members.isEmpty() || members.size() == MAX_MEMBERS || members.containsKey(memberId);
+    }
+
+    /** Returns the number of members. */
+    public synchronized int count(Instant now) {
+        removeSilent(now);
+        return members.size();
+    }
+
+    /** Returns the members and the last rebalances. */
+    public synchronized Membership view(Instant now) {
+        removeSilent(now);
+        OptionalInt all = epoch == countedEpoch ? OptionalInt.of(processes) : OptionalInt.empty();
+        return new Membership(List.copyOf(members.values()), rebalances.newestFirst(), all);
+    }
+
+    /** Returns the heap size, in bytes. */
+    public synchronized long bytes() {
+        return memberBytes + rebalances.bytes();
+    }
+}

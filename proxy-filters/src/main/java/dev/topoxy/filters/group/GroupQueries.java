@@ -1,0 +1,276 @@
+package dev.topoxy.filters.group;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.filters.deploy.GroupReset;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/** Requests to the broker about a group and its topics. They are sent as the client, so its permissions apply. */
+public final class GroupQueries {
+
+    /** The newest usable version. From version 6 on, brokers return an error for a streams group. */
+    private static final int DESCRIBE_GROUPS_VERSION = 5;
+
+    private static final int HEARTBEAT_VERSION = 4;
+
+    /** Limits the heap for a request for offsets to about 200 KB. */
+    private static final int MAX_OFFSETS = 5_000;
+
+    private static final String EMPTY_CLASSIC_GROUP = "Empty";
+    private static final String NO_CLASSIC_GROUP = "Dead";
+
+    /** The state of a group. */
+    public enum GroupState {
+        NOT_FOUND,
+        EMPTY,
+        /** The group has members, or its state is unknown. */
+        OTHER
+    }
+
+    private GroupQueries() {}
+
+    /**
+     * Describes the group with StreamsGroupDescribe v0. The result has an error code if the broker did not describe it.
+     */
+    public static CompletableFuture<DescribedGroup> describe(Call call, String groupId) {
+        StreamsGroupDescribeRequestData request = new StreamsGroupDescribeRequestData().setGroupIds(List.of(groupId));
+        return GroupQueries.<StreamsGroupDescribeResponseData>send(call, request, 0)
+                .thenApply(response -> response.groups().get(0));
+    }
+
+    /**
+     * Checks whether the client has READ on the group. Returns NONE if it has, GROUP_AUTHORIZATION_FAILED if it has
+     * not, and otherwise the error that prevented the check.
+     */
+    public static CompletableFuture<Errors> checkReadAccess(Call call, String groupId) {
+        return describeGroup(call, groupId, true).thenCompose(group -> {
+            Errors error = Errors.forCode(group.errorCode());
+            if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
+                return readWithoutDescribe(call, groupId);
+            }
+            if (error == Errors.NONE && !allows(group.authorizedOperations(), AclOperation.READ)) {
+                error = Errors.GROUP_AUTHORIZATION_FAILED;
+            }
+            return CompletableFuture.completedFuture(error);
+        });
+    }
+
+    /**
+     * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. All brokers
+     * check READ before they reject a heartbeat without a member id.
+     */
+    public static CompletableFuture<Boolean> hasReadAccess(Call call, String groupId) {
+        HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId);
+        return GroupQueries.<HeartbeatResponseData>send(call, request, HEARTBEAT_VERSION)
+                .thenApply(response -> response.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code());
+    }
+
+    /** Returns whether the client may change the configuration of the group. */
+    public static CompletableFuture<Boolean> mayAlterConfigs(Call call, String groupId) {
+        return describeGroup(call, groupId, true)
+                .thenApply(group -> allows(group.authorizedOperations(), AclOperation.ALTER_CONFIGS));
+    }
+
+    /** Returns the state of a group that uses the streams protocol or the classic one. */
+    public static CompletableFuture<GroupState> state(Call call, String groupId) {
+        Supplier<CompletableFuture<GroupState>> streams = () -> streamsState(call, groupId);
+        return streams.get()
+                .thenCompose(state -> ifNotFound(state, () -> classicState(call, groupId)))
+                // A join between the two requests turns a classic group into a streams group.
+                .thenCompose(state -> ifNotFound(state, streams));
+    }
+
+    private static CompletableFuture<GroupState> ifNotFound(
+            GroupState state, Supplier<CompletableFuture<GroupState>> next) {
+        return state == GroupState.NOT_FOUND ? next.get() : CompletableFuture.completedFuture(state);
+    }
+
+    private static CompletableFuture<GroupState> streamsState(Call call, String groupId) {
+        return describe(call, groupId).thenApply(group -> switch (Errors.forCode(group.errorCode())) {
+            case GROUP_ID_NOT_FOUND -> GroupState.NOT_FOUND;
+            case NONE -> group.members().isEmpty() ? GroupState.EMPTY : GroupState.OTHER;
+            default -> GroupState.OTHER;
+        });
+    }
+
+    private static CompletableFuture<GroupState> classicState(Call call, String groupId) {
+        return describeGroup(call, groupId, false).thenApply(group -> switch (group.groupState()) {
+            case NO_CLASSIC_GROUP -> GroupState.NOT_FOUND;
+            case EMPTY_CLASSIC_GROUP -> GroupState.EMPTY;
+            default -> GroupState.OTHER;
+        });
+    }
+
+    /** Returns whether {@link GroupReset} has reset the group, and no member has joined since. */
+    public static CompletableFuture<Boolean> isReset(Call call, String groupId) {
+        return classicState(call, groupId).thenApply(state -> state == GroupState.EMPTY);
+    }
+
+    /** Describes the group with DescribeGroups, which also supports groups that are no longer streams groups. */
+    private static CompletableFuture<DescribeGroupsResponseData.DescribedGroup> describeGroup(
+            Call call, String groupId, boolean includeAuthorizedOperations) {
+        DescribeGroupsRequestData request = new DescribeGroupsRequestData()
+                .setGroups(List.of(groupId))
+                .setIncludeAuthorizedOperations(includeAuthorizedOperations);
+        return GroupQueries.<DescribeGroupsResponseData>send(call, request, DESCRIBE_GROUPS_VERSION)
+                .thenApply(response -> response.groups().get(0));
+    }
+
+    /** Returns the topics that the client may not describe. A topic that is missing in the response counts as denied. */
+    public static CompletableFuture<List<String>> deniedTopics(Call call, Set<String> topics) {
+        if (topics.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return describeTopics(call, topics).thenApply(described -> {
+            Set<String> denied = new TreeSet<>(topics);
+            for (MetadataResponseTopic topic : described) {
+                if (topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code() && topic.name() != null) {
+                    denied.remove(topic.name());
+                }
+            }
+            return List.copyOf(denied);
+        });
+    }
+
+    /**
+     * Returns the partition counts of topics. The count is 0 if a topic does not exist. Topics that the client may not
+     * describe are omitted.
+     */
+    public static CompletableFuture<Map<String, Integer>> partitions(Call call, Set<String> topics) {
+        return describeTopics(call, topics).thenApply(described -> {
+            Map<String, Integer> partitions = new HashMap<>();
+            for (MetadataResponseTopic topic : described) {
+                Errors error = Errors.forCode(topic.errorCode());
+                if (error == Errors.NONE || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                    partitions.put(topic.name(), topic.partitions().size());
+                }
+            }
+            return partitions;
+        });
+    }
+
+    /**
+     * Returns whether each topic is empty, provided that this connection's broker has replicas of its partitions. Other
+     * topics are omitted, and so are those that exceed a total of {@value #MAX_OFFSETS} partitions.
+     *
+     * @param topics the partition counts of the topics
+     */
+    public static CompletableFuture<Map<String, Boolean>> areEmpty(Call call, Map<String, Integer> topics) {
+        Map<String, Integer> checked = new HashMap<>();
+        int remaining = MAX_OFFSETS;
+        for (Map.Entry<String, Integer> topic : topics.entrySet()) {
+            if (topic.getValue() <= remaining) {
+                checked.put(topic.getKey(), topic.getValue());
+                remaining -= topic.getValue();
+            }
+        }
+        if (checked.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return offsetSums(call, checked, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                .thenCombine(offsetSums(call, checked, ListOffsetsRequest.LATEST_TIMESTAMP), GroupQueries::empty);
+    }
+
+    private static Map<String, Boolean> empty(Map<String, Long> earliest, Map<String, Long> latest) {
+        Map<String, Boolean> empty = new HashMap<>();
+        earliest.forEach((topic, sum) -> empty.put(topic, sum.equals(latest.get(topic))));
+        return empty;
+    }
+
+    /** Returns the sum of the offsets for each topic. */
+    private static CompletableFuture<Map<String, Long>> offsetSums(
+            Call call, Map<String, Integer> topics, long timestamp) {
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                // Followers only respond to this id. The leaders may be other brokers.
+                .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
+                .setTopics(topics.entrySet().stream()
+                        .map(topic -> new ListOffsetsTopic()
+                                .setName(topic.getKey())
+                                .setPartitions(IntStream.range(0, topic.getValue())
+                                        .mapToObj(index -> new ListOffsetsPartition()
+                                                .setPartitionIndex(index)
+                                                .setTimestamp(timestamp))
+                                        .toList()))
+                        .toList());
+        return GroupQueries.<ListOffsetsResponseData>send(call, request, ApiKeys.LIST_OFFSETS.latestVersion())
+                .thenApply(response -> {
+                    Map<String, Long> sums = new HashMap<>();
+                    for (ListOffsetsTopicResponse topic : response.topics()) {
+                        for (ListOffsetsPartitionResponse partition : topic.partitions()) {
+                            if (partition.errorCode() == Errors.NONE.code()) {
+                                sums.merge(topic.name(), partition.offset(), Long::sum);
+                            }
+                        }
+                    }
+                    return sums;
+                });
+    }
+
+    private static CompletableFuture<Collection<MetadataResponseTopic>> describeTopics(Call call, Set<String> topics) {
+        MetadataRequestData request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(topics.stream()
+                        .map(topic -> new MetadataRequestTopic().setName(topic))
+                        .toList());
+        return GroupQueries.<MetadataResponseData>send(call, request, ApiKeys.METADATA.latestVersion())
+                .thenApply(MetadataResponseData::topics);
+    }
+
+    /**
+     * Checks READ for a client that may not describe the group. A push only needs READ, and so does a heartbeat. A
+     * heartbeat without a member id has no effect: the broker checks READ and then rejects it.
+     */
+    private static CompletableFuture<Errors> readWithoutDescribe(Call call, String groupId) {
+        StreamsGroupHeartbeatRequestData heartbeat =
+                new StreamsGroupHeartbeatRequestData().setGroupId(groupId).setMemberId("");
+        return GroupQueries.<StreamsGroupHeartbeatResponseData>send(call, heartbeat, 0)
+                .thenApply(response -> {
+                    Errors error = Errors.forCode(response.errorCode());
+                    return error == Errors.INVALID_REQUEST ? Errors.NONE : error;
+                });
+    }
+
+    /** Sends a request in the newest version that the broker supports, up to a limit. */
+    public static <R extends ApiMessage> CompletableFuture<R> send(Call call, ApiMessage request, int newestVersion) {
+        return call.connection().brokerApis().thenCompose(apis -> {
+            short version = BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion);
+            return call.sendToBroker(request, version);
+        });
+    }
+
+    private static boolean allows(int authorizedOperations, AclOperation operation) {
+        // The value for "not returned" is Integer.MIN_VALUE, in which only the sign bit is set.
+        return (authorizedOperations & (1 << operation.code())) != 0;
+    }
+}

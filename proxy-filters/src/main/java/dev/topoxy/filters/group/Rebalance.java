@@ -1,0 +1,86 @@
+package dev.topoxy.filters.group;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A change of a group's members or of their tasks.
+ *
+ * @param number number of the rebalance; later ones have higher numbers
+ * @param time time when this proxy noticed the change
+ * @param members ids of the members that joined or left; empty if none did
+ * @param instances names of the application instances of these members
+ * @param interruptions interruptions of tasks
+ */
+public record Rebalance(
+        int number,
+        Instant time,
+        Cause cause,
+        List<String> members,
+        List<String> instances,
+        List<Interruption> interruptions) {
+
+    public Rebalance {
+        members = List.copyOf(members);
+        instances = List.copyOf(instances);
+        interruptions = List.copyOf(interruptions);
+    }
+
+    /** What started the rebalance. */
+    public enum Cause {
+        JOINED,
+        LEFT,
+        /** The broker removed members that had stopped sending heartbeats. */
+        TIMED_OUT,
+        /** The broker moved tasks between members that stayed, for example to a member that finished its warm-up. */
+        ASSIGNMENT
+    }
+
+    /** Why tasks are not processed. */
+    public enum Reason {
+        /** They wait for their new member. */
+        MOVED,
+        /** Their new member restores their state. */
+        RESTORING,
+        /** Their new member restores their state, but makes no progress. */
+        STUCK
+    }
+
+    /**
+     * A time during which tasks were not processed.
+     *
+     * @param from last known time of processing
+     * @param to time when a member took over the tasks, or had restored them; empty if that has not happened yet
+     */
+    public record Interruption(List<String> tasks, Instant from, Optional<Instant> to, Reason reason) {
+        public Interruption {
+            tasks = List.copyOf(tasks);
+        }
+    }
+
+    Rebalance withNumber(int other) {
+        return new Rebalance(other, time, cause, members, instances, interruptions);
+    }
+
+    /** Returns this rebalance merged with the later observations of another proxy. */
+    Rebalance and(Rebalance other) {
+        return new Rebalance(
+                number,
+                time,
+                cause,
+                union(members, other.members),
+                union(instances, other.instances),
+                union(interruptions, other.interruptions));
+    }
+
+    private static <T> List<T> union(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).distinct().toList();
+    }
+
+    /** Returns the number of tasks that were interrupted. */
+    public int tasksMoved() {
+        return interruptions.stream().mapToInt(each -> each.tasks().size()).sum();
+    }
+}

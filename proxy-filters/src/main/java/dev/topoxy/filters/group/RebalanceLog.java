@@ -1,0 +1,261 @@
+package dev.topoxy.filters.group;
+
+import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The last rebalances of one group. Not thread-safe. */
+final class RebalanceLog {
+
+    private static final int MAX_REBALANCES = 20;
+
+    /**
+     * Maximum number of members in a rebalance, and of interrupted tasks in the whole log. Further ones are ignored.
+     */
+    private static final int MAX_MEMBERS = 100;
+
+    private static final int MAX_TASKS = 1_000;
+
+    /** Changes with the same cause within this time belong to one rebalance, such as all threads of an instance. */
+    private static final Duration SAME_CAUSE = Duration.ofSeconds(10);
+
+    /** Tasks that move more than this long after the last change of a rebalance start a new one. */
+    private static final Duration SETTLED = Duration.ofSeconds(30);
+
+    /** Time until clients have reported that a task is being restored. */
+    private static final Duration RESTORE_REPORTED = Duration.ofMinutes(1);
+
+    private static final int BYTES = 400;
+    private static final int BYTES_PER_MEMBER = 64;
+    private static final int BYTES_PER_TASK = 72;
+
+    private final ArrayDeque<Entry> newestFirst = new ArrayDeque<>();
+    private int last;
+    private long bytes;
+
+    /** An interruption of any number of tasks. */
+    private record Stop(Instant from, Optional<Instant> to, Reason reason) {
+        /** Returns whether the tasks have no member. */
+        boolean isWaiting() {
+            return to.isEmpty() && reason == Reason.MOVED;
+        }
+
+        /** Returns this interruption with its end. */
+        Stop until(Instant time) {
+            // If another proxy noticed the end, it may seem to be before the start.
+            return new Stop(from, Optional.of(time.isBefore(from) ? from : time), reason);
+        }
+
+        /** Returns this interruption after the state of the tasks was reported. */
+        Stop restoring(@Nullable Reason now, Instant time) {
+            if (now == null) {
+                return to.isEmpty() && reason != Reason.MOVED ? until(time) : this;
+            }
+            boolean restoresAfterMove =
+                    to.isEmpty() || to.get().plus(RESTORE_REPORTED).isAfter(time);
+            return restoresAfterMove ? new Stop(from, Optional.empty(), now) : this;
+        }
+    }
+
+    private static final class Entry {
+        private final int number;
+        private final Instant time;
+        private final Cause cause;
+        private final Set<String> members = new LinkedHashSet<>(4);
+        private final Set<String> instances = new LinkedHashSet<>(4);
+        private final Map<String, Stop> stops = new LinkedHashMap<>(4);
+        private Instant changed;
+
+        private Entry(int number, Cause cause, Instant time) {
+            this.number = number;
+            this.time = time;
+            this.cause = cause;
+            this.changed = time;
+        }
+
+        private Rebalance view() {
+            Map<Stop, List<String>> tasks = new LinkedHashMap<>();
+            stops.forEach((task, stop) ->
+                    tasks.computeIfAbsent(stop, first -> new ArrayList<>()).add(task));
+            return new Rebalance(
+                    number,
+                    time,
+                    cause,
+                    List.copyOf(members),
+                    List.copyOf(instances),
+                    tasks.entrySet().stream()
+                            .map(each -> new Interruption(
+                                    each.getValue(), each.getKey().from, each.getKey().to, each.getKey().reason))
+                            .toList());
+        }
+
+        private long bytes() {
+            return BYTES
+                    + members.stream()
+                            .mapToLong(id -> BYTES_PER_MEMBER + HeapSize.of(id))
+                            .sum()
+                    + instances.stream()
+                            .mapToLong(name -> BYTES_PER_MEMBER + HeapSize.of(name))
+                            .sum()
+                    + stops.keySet().stream()
+                            .mapToLong(task -> BYTES_PER_TASK + HeapSize.of(task))
+                            .sum();
+        }
+    }
+
+    /** Records that a member joined or left. */
+    void changed(Cause cause, Member member, Instant now) {
+        Entry newest = newestFirst.peekFirst();
+        if (newest == null || newest.cause != cause || isOver(newest, SAME_CAUSE, now)) {
+            newest = add(cause, now);
+        }
+        newest.changed = now;
+        if (newest.members.size() < MAX_MEMBERS) {
+            newest.members.add(member.id());
+            newest.instances.add(member.instance());
+        }
+        updateBytes();
+    }
+
+    private static boolean isOver(Entry entry, Duration time, Instant now) {
+        return entry.changed.plus(time).isBefore(now);
+    }
+
+    private Entry add(Cause cause, Instant now) {
+        Entry added = new Entry(++last, cause, now);
+        newestFirst.addFirst(added);
+        int tasks = 0;
+        int rebalances = 0;
+        for (Entry each : List.copyOf(newestFirst)) {
+            tasks += each.stops.size();
+            if (++rebalances > MAX_REBALANCES || tasks > MAX_TASKS) {
+                newestFirst.removeLast();
+            }
+        }
+        return added;
+    }
+
+    /**
+     * Records that a member no longer processes its tasks.
+     *
+     * @param from last time when it did
+     */
+    void stopped(List<String> tasks, Instant from, Instant now) {
+        if (tasks.isEmpty()) {
+            return;
+        }
+        Entry newest = newestFirst.peekFirst();
+        if (newest == null || isOver(newest, SETTLED, now)) {
+            newest = add(Cause.ASSIGNMENT, now);
+        }
+        newest.changed = now;
+        Stop stop = new Stop(from, Optional.empty(), Reason.MOVED);
+        for (String task : tasks) {
+            boolean stoppedBefore = newestFirst.stream().anyMatch(each -> {
+                Stop known = each.stops.get(task);
+                return known != null && known.to.isEmpty();
+            });
+            if (!stoppedBefore && newest.stops.size() < MAX_TASKS) {
+                newest.stops.put(task, stop);
+            }
+        }
+        updateBytes();
+    }
+
+    /** Returns whether a task waits for its next member. */
+    boolean isWaiting() {
+        return newestFirst.stream()
+                .anyMatch(each -> each.stops.values().stream().anyMatch(Stop::isWaiting));
+    }
+
+    /** Records that a member has taken over tasks at the given time. */
+    void started(Set<String> tasks, Instant time) {
+        newestFirst.forEach(each -> each.stops.replaceAll(
+                (task, stop) -> stop.isWaiting() && tasks.contains(task) ? stop.until(time) : stop));
+    }
+
+    /**
+     * Records which tasks are being restored. A task that was taken over shortly before counts as interrupted until it
+     * is restored.
+     *
+     * @param tasks tasks that are being restored, with the reason {@code RESTORING} or {@code STUCK}
+     */
+    void restoring(Map<String, Reason> tasks, Instant now) {
+        Set<String> newer = new HashSet<>();
+        newestFirst.forEach(each ->
+                each.stops.replaceAll((task, stop) -> newer.add(task) ? stop.restoring(tasks.get(task), now) : stop));
+    }
+
+    /**
+     * Forgets tasks that were interrupted before the given time and that no known member has taken over. A member that
+     * uses another proxy probably has them.
+     */
+    void forgetWaiting(Instant before) {
+        for (Entry each : newestFirst) {
+            if (each.changed.isBefore(before) && each.stops.values().removeIf(Stop::isWaiting)) {
+                updateBytes();
+            }
+        }
+    }
+
+    /** Forgets waiting tasks that no member will take over, because the topology no longer has their subtopology. */
+    void forgetWaitingOutside(Set<String> subtopologies) {
+        for (Entry each : newestFirst) {
+            each.stops
+                    .entrySet()
+                    .removeIf(stop ->
+                            stop.getValue().isWaiting() && !subtopologies.contains(Tasks.subtopology(stop.getKey())));
+        }
+        updateBytes();
+    }
+
+    /**
+     * Merges the rebalances in the logs of several proxies. Only one of them notices that an instance joins or leaves.
+     * Others notice that their members lose tasks because of it.
+     *
+     * @return merged rebalances, newest first
+     */
+    static List<Rebalance> merge(List<Rebalance> oldestFirst) {
+        ArrayDeque<Rebalance> newestFirst = new ArrayDeque<>();
+        Instant changed = Instant.EPOCH;
+        for (Rebalance next : oldestFirst) {
+            Rebalance newest = newestFirst.peekFirst();
+            boolean movesTasks = next.cause() == Cause.ASSIGNMENT;
+            Instant over = changed.plus(movesTasks ? SETTLED : SAME_CAUSE);
+            if (newest != null && (movesTasks || next.cause() == newest.cause()) && !over.isBefore(next.time())) {
+                newestFirst.removeFirst();
+                newestFirst.addFirst(newest.and(next));
+            } else {
+                newestFirst.addFirst(next.withNumber(newestFirst.size() + 1));
+            }
+            changed = next.time();
+        }
+        return List.copyOf(newestFirst);
+    }
+
+    List<Rebalance> newestFirst() {
+        return newestFirst.stream().map(Entry::view).toList();
+    }
+
+    private void updateBytes() {
+        bytes = newestFirst.stream().mapToLong(Entry::bytes).sum();
+    }
+
+    /** Returns the heap size, in bytes. */
+    long bytes() {
+        return bytes;
+    }
+}

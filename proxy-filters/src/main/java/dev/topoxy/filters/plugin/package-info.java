@@ -1,5 +1,0 @@
-/** Loads plugins, isolates the proxy from their failures and delays, and classifies their errors. */
-@NullMarked
-package dev.topoxy.filters.plugin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Tracks for plugins which descriptions are stored or permanently rejected, and when a member was last asked for one.
- * {@code PushDecision} in {@code dev.topoxy.filters.topology} calls the plugin and decides whether a member is asked.
- */
-@NullMarked
-package dev.topoxy.filters.push;
-
-import org.jspecify.annotations.NullMarked;

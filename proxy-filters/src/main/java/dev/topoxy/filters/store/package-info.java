@@ -1,5 +1,0 @@
-/** The built-in stores. They use the same plugin interface as any other store. */
-@NullMarked
-package dev.topoxy.filters.store;
-
-import org.jspecify.annotations.NullMarked;

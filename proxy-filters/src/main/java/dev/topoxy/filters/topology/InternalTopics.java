@@ -1,0 +1,70 @@
+package dev.topoxy.filters.topology;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/**
+ * The internal topics in a topology description, such as repartition topics. Descriptions do not mark them, but they
+ * can be recognized: the application both writes and reads them, and Kafka Streams generates their names.
+ */
+public final class InternalTopics {
+
+    private static final String FOREIGN_KEY_JOIN = "KTABLE-FK-JOIN-";
+    private static final String CHANGELOG = "-changelog";
+    private static final int MAX_TOPIC_CHARS = 249;
+
+    private final Set<String> topics = new HashSet<>();
+
+    private InternalTopics(StreamsGroupTopologyDescription description) {
+        topics.addAll(TopologyNames.sourceTopics(description.subtopologies()));
+        topics.retainAll(TopologyNames.sinkTopics(description.subtopologies()));
+        topics.removeIf(topic -> !looksInternal(topic));
+    }
+
+    public static InternalTopics of(StreamsGroupTopologyDescription description) {
+        return new InternalTopics(description);
+    }
+
+    /** Returns whether Kafka Streams generates such names for internal topics. Other topics may have such names too. */
+    public static boolean looksInternal(String topic) {
+        return topic.endsWith("-repartition")
+                || topic.endsWith("-subscription-registration-topic")
+                || topic.endsWith("-subscription-response-topic")
+                || (topic.endsWith("-topic") && topic.contains(FOREIGN_KEY_JOIN));
+    }
+
+    public boolean contains(String topic) {
+        return topics.contains(topic);
+    }
+
+    /** Returns the given topics without the internal ones, in the same order. */
+    public List<String> excludeFrom(Collection<String> names) {
+        return names.stream().filter(name -> !contains(name)).toList();
+    }
+
+    /** Returns all internal topics in no particular order. */
+    public Collection<String> all() {
+        return Set.copyOf(topics);
+    }
+
+    /**
+     * Returns the name of a store's changelog topic. An id that is too long for any topic is truncated, because a
+     * client could otherwise make the proxy copy 32 KB for each of thousands of stores.
+     */
+    public static String changelog(String applicationId, String store) {
+        String prefix = applicationId.substring(0, Math.min(applicationId.length(), MAX_TOPIC_CHARS));
+        return prefix + "-" + store + CHANGELOG;
+    }
+
+    /** Returns the name of the store with the given changelog topic. */
+    public static String store(String applicationId, String changelog) {
+        String prefix = applicationId + "-";
+        boolean generated = changelog.startsWith(prefix)
+                && changelog.endsWith(CHANGELOG)
+                && changelog.length() > prefix.length() + CHANGELOG.length();
+        return generated ? changelog.substring(prefix.length(), changelog.length() - CHANGELOG.length()) : changelog;
+    }
+}

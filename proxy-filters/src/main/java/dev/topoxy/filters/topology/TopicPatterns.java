@@ -1,0 +1,117 @@
+package dev.topoxy.filters.topology;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+
+/**
+ * Sources that subscribe to a pattern. A description has no field for it, so a pattern from a file stands among the
+ * topics of its source, between slashes: {@code (topics: orders-.*)} is the topic {@code /orders-.*}{@code /}. No real
+ * topic has such a name. A source without any topic has an unknown pattern, which is how clients describe it.
+ *
+ * <p>Comparisons treat a pattern as a name, and never run it. Only {@link #withMatches} does, for the user's own files.
+ */
+public final class TopicPatterns {
+
+    private static final String MARK = "/";
+
+    /** Ends a search that backtracks too much. Real patterns read each character of a name a few times. */
+    private static final int MAX_READS = 100_000;
+
+    private TopicPatterns() {}
+
+    /** Returns the name that stands for a regular expression among the topics of a source. */
+    public static String asTopic(String regex) {
+        return MARK + regex + MARK;
+    }
+
+    /** Returns the regular expression that a name stands for, or empty if it is the name of a topic. */
+    public static Optional<String> regexOf(String topic) {
+        return topic.length() >= 2 && topic.startsWith(MARK) && topic.endsWith(MARK)
+                ? Optional.of(topic.substring(1, topic.length() - 1))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns a description in which each source with a pattern also lists the inputs of another version that the
+     * pattern matches. Call it before a comparison, so that a list that is replaced by a pattern is no loss. An invalid
+     * pattern matches nothing. Never pass a description from a client as the first argument.
+     */
+    public static StreamsGroupTopologyDescription withMatches(
+            StreamsGroupTopologyDescription description, StreamsGroupTopologyDescription other) {
+        List<String> inputs = InternalTopics.of(other).excludeFrom(TopologyNames.sourceTopics(other.subtopologies()));
+        List<Subtopology> subtopologies = description.subtopologies().stream()
+                .map(each -> new Subtopology(
+                        each.id(),
+                        each.nodes().stream()
+                                .map(node -> withMatches(node, inputs))
+                                .toList()))
+                .toList();
+        return new StreamsGroupTopologyDescription(subtopologies, description.globalStores());
+    }
+
+    private static Node withMatches(Node node, List<String> inputs) {
+        if (!(node instanceof Source source)) {
+            return node;
+        }
+        Set<String> topics = new TreeSet<>(source.topics());
+        source.topics().stream()
+                .flatMap(topic -> regexOf(topic).stream())
+                .flatMap(regex -> inputs.stream().filter(input -> regexOf(input).isEmpty() && matches(regex, input)))
+                .forEach(topics::add);
+        return new Source(source.name(), topics, source.successors());
+    }
+
+    private static boolean matches(String regex, String topic) {
+        try {
+            return Pattern.matches(regex, new LimitedReads(topic));
+        } catch (PatternSyntaxException | TooManyReadsException | StackOverflowError e) {
+            return false;
+        }
+    }
+
+    private static final class TooManyReadsException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Text that fails when it is read too often, because a matcher has no timeout. */
+    private static final class LimitedReads implements CharSequence {
+
+        private final String text;
+        private int reads;
+
+        LimitedReads(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public char charAt(int index) {
+            if (++reads > MAX_READS) {
+                throw new TooManyReadsException();
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

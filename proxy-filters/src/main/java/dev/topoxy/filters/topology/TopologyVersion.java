@@ -1,0 +1,12 @@
+package dev.topoxy.filters.topology;
+
+import org.apache.kafka.common.Uuid;
+
+/**
+ * One version of a group's topology.
+ *
+ * @param groupId the id of the streams group
+ * @param epoch the topology epoch from the group coordinator
+ * @param id the TopologyDescriptionId, which changes with the topology and is the same in every proxy of a fleet
+ */
+public record TopologyVersion(String groupId, int epoch, Uuid id) {}

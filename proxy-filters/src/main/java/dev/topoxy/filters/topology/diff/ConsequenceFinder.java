@@ -1,0 +1,225 @@
+package dev.topoxy.filters.topology.diff;
+
+import static dev.topoxy.filters.topology.diff.Consequence.name;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.TopicPatterns;
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeKind;
+import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Derives the consequences of changes, the most serious ones first. */
+final class ConsequenceFinder {
+
+    private final String applicationId;
+    private final TopologyGraph before;
+    private final TopologyGraph after;
+    private final NodeMatcher nodes;
+    private final String renumbering;
+    private final Map<String, String> matchedStores;
+    private final InternalTopicSettings topics;
+    private final List<Consequence> consequences = new ArrayList<>();
+
+    /**
+     * @param matchedStores map from old store names to new ones
+     */
+    ConsequenceFinder(
+            String applicationId,
+            TopologyGraph before,
+            TopologyGraph after,
+            Map<String, String> matchedStores,
+            InternalTopicSettings topics,
+            NodeMatcher nodes) {
+        this.nodes = nodes;
+        renumbering = Renumbering.cause(before, after, nodes);
+        this.applicationId = applicationId;
+        this.before = before;
+        this.after = after;
+        this.matchedStores = matchedStores;
+        this.topics = topics;
+    }
+
+    List<Consequence> find(
+            List<SubtopologyDiff> subtopologies,
+            ResourceChanges resources,
+            NameChanges globalStores,
+            NodeChanges globalNodes) {
+        StoreConsequences stores =
+                new StoreConsequences(applicationId, before, after, matchedStores, topics, renumbering);
+        consequences.addAll(stores.find(resources.stores(), nodes));
+        addRepartitionTopics(resources.internalTopics());
+        addInputsAndOutputs(resources, stores.refilledTables());
+        addGlobalStores(globalStores, globalNodes);
+        addRestoredState(subtopologies);
+        addUnusedTopics(resources);
+        consequences.sort(Comparator.comparing(Consequence::severity));
+        return consequences;
+    }
+
+    private void add(Severity severity, String title, String text) {
+        consequences.add(new Consequence(severity, title, text));
+    }
+
+    private void addAbout(String topic, Severity severity, String predicate, String text) {
+        consequences.add(new Consequence(severity, name(topic) + predicate, text).withTopics(List.of(topic)));
+    }
+
+    private static boolean isPattern(String topic) {
+        return TopicPatterns.regexOf(topic).isPresent();
+    }
+
+    private void addRepartitionTopics(NameChanges repartitionTopics) {
+        Set<String> changed = new TreeSet<>(repartitionTopics.removed());
+        repartitionTopics.renamed().forEach(topic -> changed.add(topic.before()));
+        before.internalTopics.all().stream()
+                .filter(topic -> before.belongsToAnotherOperator(topic, vertex -> vertex.topics, after))
+                .forEach(changed::add);
+        for (String topic : changed) {
+            if (after.internalTopics.contains(topic)) {
+                consequences.add(Rule.REPARTITION_NAME_REUSED.ofTopic(topic).withRenumbering(renumbering));
+            } else {
+                Consequence skipped = Rule.REPARTITION_ABANDONED.ofTopic(topic);
+                boolean renumbered = repartitionTopics.renamed().stream()
+                        .anyMatch(each -> each.renumbered() && each.before().equals(topic));
+                consequences.add(renumbered ? skipped.withRenumbering(renumbering) : skipped);
+            }
+        }
+    }
+
+    private void addInputsAndOutputs(ResourceChanges resources, Set<Vertex> refilledTables) {
+        // Each instance reads the topics of global stores from the start, so these never skip records.
+        Predicate<Vertex> isInput = vertex -> !vertex.isGlobal() && vertex.kind == NodeKind.SOURCE;
+        Predicate<Vertex> isOnlyTable = vertex -> refilledTables.contains(vertex) && vertex.successors.isEmpty();
+        Set<String> removed = before.names(
+                isInput.and(source -> !source.successors.stream().allMatch(isOnlyTable)), source -> source.topics);
+        removed.removeAll(before.internalTopics.all());
+        Set<String> inputs = after.names(isInput, source -> source.topics);
+        removed.removeAll(inputs);
+        for (String topic : removed) {
+            consequences.add((isPattern(topic) ? Rule.PATTERN_CHANGED : Rule.INPUT_REMOVED).ofTopic(topic));
+        }
+        for (String topic : resources.sourceTopics().added()) {
+            String start = " It starts at the offset that `auto.offset.reset` selects.";
+            if (isPattern(topic)) {
+                add(
+                        Severity.INFO,
+                        "The pattern " + name(topic) + " is new",
+                        "The new version reads each topic that matches it." + start);
+            } else {
+                addAbout(
+                        topic,
+                        Severity.WARNING,
+                        " must exist",
+                        "The new version reads this topic." + (inputs.contains(topic) ? start : ""));
+            }
+        }
+        for (String topic : resources.sinkTopics().added()) {
+            addAbout(
+                    topic,
+                    Severity.WARNING,
+                    " must exist",
+                    "The new version writes to this topic. Kafka Streams does not create output topics.");
+        }
+        for (String topic : resources.sinkTopics().removed()) {
+            addAbout(
+                    topic,
+                    Severity.INFO,
+                    " will no longer be written",
+                    "Consumers of the topic receive no new records.");
+        }
+    }
+
+    private void addGlobalStores(NameChanges stores, NodeChanges nodes) {
+        for (String store : stores.added()) {
+            addAboutGlobal(
+                    store, " is a new global store", "Each instance reads the complete input topic before it starts.");
+        }
+        for (String store : stores.removed()) {
+            addAboutGlobal(
+                    store,
+                    " will be removed",
+                    "Nothing is lost, because the input topic of a global store has the same contents.");
+        }
+        Set<String> changed = new LinkedHashSet<>();
+        stores.renamed().forEach(store -> changed.add(store.after()));
+        Set<String> changedNodes = new HashSet<>();
+        nodes.changed().forEach(node -> changedNodes.add(node.after()));
+        for (Vertex vertex : after.vertices) {
+            if (vertex.isGlobal() && vertex.kind == NodeKind.SOURCE && changedNodes.contains(vertex.name.text())) {
+                vertex.successors.forEach(processor -> changed.addAll(processor.stores));
+            }
+        }
+        stores.added().forEach(changed::remove);
+        for (String store : changed) {
+            addAboutGlobal(
+                    store,
+                    " will be read again",
+                    "The global store has a new name or input topic. Each instance reads the complete topic"
+                            + " before it starts.");
+        }
+    }
+
+    private void addAboutGlobal(String store, String predicate, String text) {
+        consequences.add(new Consequence(Severity.INFO, name(store) + predicate, text).withStores(List.of(store)));
+    }
+
+    private void addRestoredState(List<SubtopologyDiff> subtopologies) {
+        Map<String, Boolean> stateful = new HashMap<>();
+        for (Vertex vertex : after.vertices) {
+            if (!vertex.isGlobal()) {
+                stateful.merge(after.subtopologyId(vertex), !vertex.stores.isEmpty(), Boolean::logicalOr);
+            }
+        }
+        for (SubtopologyDiff subtopology : subtopologies) {
+            String oldId = subtopology.before().orElse("");
+            String newId = subtopology.after().orElse("");
+            if (subtopology.before().isPresent() && !oldId.equals(newId) && stateful.getOrDefault(newId, false)) {
+                add(
+                        Severity.INFO,
+                        "Subtopology %s becomes subtopology %s"
+                                .formatted(LogText.escapeName(oldId), LogText.escapeName(newId)),
+                        "Instances cannot use the state on their disks. They restore it from Kafka, which takes time.");
+            }
+        }
+    }
+
+    private void addUnusedTopics(ResourceChanges resources) {
+        Set<String> stores = new TreeSet<>(resources.stores().removed());
+        resources.stores().renamed().forEach(store -> stores.add(store.before()));
+        stores.removeAll(after.names(vertex -> !vertex.isGlobal(), vertex -> vertex.stores));
+        Set<String> unused = new TreeSet<>();
+        stores.forEach(store -> unused.add(InternalTopics.changelog(applicationId, store)));
+        if (!topics.equals(InternalTopicSettings.UNKNOWN)) {
+            // Not every store has a changelog topic.
+            unused.retainAll(topics.before().keySet());
+        }
+        unused.addAll(resources.internalTopics().removed());
+        resources.internalTopics().renamed().forEach(topic -> unused.add(topic.before()));
+        unused.removeAll(after.internalTopics.all());
+        if (!unused.isEmpty()) {
+            consequences.add(new Consequence(
+                            Severity.INFO,
+                            unused.size() == 1 ? "1 topic is left behind" : unused.size() + " topics are left behind",
+                            (unused.size() == 1 ? "Delete it" : "Delete them")
+                                    + " when the old version will never run again: " + names(unused))
+                    .withTopics(unused));
+        }
+    }
+
+    private static String names(Collection<String> names) {
+        return names.stream().map(Consequence::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,72 @@
+package dev.topoxy.filters.topology.diff;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Changes of nodes and of the edges between them, in the order of the descriptions. */
+public record NodeChanges(
+        List<NodeRef> added,
+        List<NodeRef> removed,
+        List<NodeMove> moved,
+        List<NodeChange> changed,
+        List<Edge> addedEdges,
+        List<Edge> removedEdges) {
+
+    /** The type of a node. */
+    public enum NodeKind {
+        SOURCE,
+        PROCESSOR,
+        SINK;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A node of one of the two descriptions. */
+    public record NodeRef(NodeKind kind, String name) {}
+
+    /**
+     * A node that has a new name or is in another subtopology.
+     *
+     * @param renumbered whether the names differ only in their generated number
+     * @param beforeSubtopology id of the old subtopology; empty for the node of a global store
+     * @param afterSubtopology id of the new subtopology; empty for the node of a global store
+     */
+    public record NodeMove(
+            NodeKind kind,
+            String before,
+            String after,
+            boolean renumbered,
+            String beforeSubtopology,
+            String afterSubtopology) {}
+
+    /** A node that uses different topics or stores than before. */
+    public record NodeChange(NodeKind kind, String before, String after, NameChanges topics, NameChanges stores) {}
+
+    /** An edge from a node to one of its successors, with the names from the description that contains it. */
+    public record Edge(String from, String to) {}
+
+    public NodeChanges {
+        added = List.copyOf(added);
+        removed = List.copyOf(removed);
+        moved = List.copyOf(moved);
+        changed = List.copyOf(changed);
+        addedEdges = List.copyOf(addedEdges);
+        removedEdges = List.copyOf(removedEdges);
+    }
+
+    public boolean isEmpty() {
+        return isMovesOnly() && moved.isEmpty();
+    }
+
+    /** Returns whether only the names and subtopologies of nodes have changed. */
+    public boolean isMovesOnly() {
+        return added.isEmpty()
+                && removed.isEmpty()
+                && changed.isEmpty()
+                && addedEdges.isEmpty()
+                && removedEdges.isEmpty();
+    }
+}

@@ -1,0 +1,188 @@
+package dev.topoxy.filters.topology.diff;
+
+import static dev.topoxy.filters.topology.diff.Consequence.name;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.diff.Consequence.Severity;
+import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
+import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Derives what happens to the contents of local stores. */
+final class StoreConsequences {
+
+    private final String applicationId;
+    private final TopologyGraph before;
+    private final TopologyGraph after;
+    private final String renumbering;
+    private final InternalTopicSettings topics;
+    private final Map<String, Vertex> ownersBefore;
+    private final Map<String, Vertex> ownersAfter;
+
+    /** Stores that both versions have, and that contain the same data in both. */
+    private final Set<String> kept;
+
+    private final Set<Vertex> refilledTables;
+    private final Set<String> refilled;
+    private final List<Consequence> consequences = new ArrayList<>();
+
+    /**
+     * @param matchedStores map from old store names to new ones
+     */
+    StoreConsequences(
+            String applicationId,
+            TopologyGraph before,
+            TopologyGraph after,
+            Map<String, String> matchedStores,
+            InternalTopicSettings topics,
+            String renumbering) {
+        this.renumbering = renumbering;
+        this.applicationId = applicationId;
+        this.before = before;
+        this.after = after;
+        this.topics = topics;
+        ownersBefore = owners(before);
+        ownersAfter = owners(after);
+        kept = new TreeSet<>(ownersBefore.keySet());
+        kept.retainAll(ownersAfter.keySet());
+        kept.removeIf(store -> !store.equals(matchedStores.get(store)));
+        refilledTables = findRefilledTables();
+        refilled = refilledTables.stream()
+                .flatMap(processor -> processor.stores.stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the first node that writes to each local store, in the order of the description. */
+    private static Map<String, Vertex> owners(TopologyGraph graph) {
+        Map<String, Vertex> owners = new LinkedHashMap<>();
+        for (Vertex vertex : graph.vertices) {
+            if (!vertex.isGlobal()) {
+                vertex.stores.forEach(
+                        store -> owners.putIfAbsent(store, graph.writers(store).get(0)));
+            }
+        }
+        return owners;
+    }
+
+    private Set<Vertex> findRefilledTables() {
+        Set<List<Object>> tables = after.vertices.stream()
+                .filter(vertex -> vertex.isGlobal() || hasInputAsChangelog(vertex))
+                .map(StoreConsequences::roleAndTopics)
+                .collect(Collectors.toSet());
+        return before.vertices.stream()
+                .filter(vertex -> !vertex.isGlobal() && !vertex.stores.isEmpty())
+                .filter(vertex -> tables.contains(roleAndTopics(vertex)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether the input topic of a table is also its changelog. */
+    private boolean hasInputAsChangelog(Vertex processor) {
+        return processor.predecessors.stream()
+                .flatMap(source -> source.topics.stream())
+                .anyMatch(topic ->
+                        !after.internalTopics.contains(topic) && topics.after().containsKey(topic));
+    }
+
+    private static List<Object> roleAndTopics(Vertex processor) {
+        Set<String> inputs = new TreeSet<>();
+        processor.predecessors.forEach(source -> inputs.addAll(source.topics));
+        return List.of(processor.name.role(), inputs);
+    }
+
+    /**
+     * Returns the processors of tables that the new version restores from their input topics: as global tables, or with
+     * {@code topology.optimization}.
+     */
+    Set<Vertex> refilledTables() {
+        return refilledTables;
+    }
+
+    List<Consequence> find(NameChanges stores, NodeMatcher nodes) {
+        addReusedNames();
+        addChanges(stores);
+        consequences.addAll(StoreContents.compare(before, after, nodes, kept));
+        // The settings of a changelog do not matter if it belongs to another store.
+        new InternalTopicComparison(applicationId, topics)
+                .consequences().stream()
+                        .filter(each -> each.stores().stream().noneMatch(this::isReused))
+                        .forEach(consequences::add);
+        addChangelogs();
+        return consequences;
+    }
+
+    private boolean isReused(String store) {
+        return ownersBefore.containsKey(store) && ownersAfter.containsKey(store) && !kept.contains(store);
+    }
+
+    private void addReusedNames() {
+        for (String store : ownersBefore.keySet()) {
+            Vertex newOwner = ownersAfter.get(store);
+            if (newOwner != null && !kept.contains(store)) {
+                consequences.add(Rule.STORE_NAME_REUSED
+                        .ofStore(store, name(newOwner.name.text()))
+                        .withRenumbering(renumbering));
+            }
+        }
+    }
+
+    private void addChanges(NameChanges stores) {
+        for (Renaming store : stores.renamed()) {
+            if (!ownersBefore.containsKey(store.after()) && !refilled.contains(store.before())) {
+                Consequence renamed = Rule.STORE_RENAMED
+                        .ofStore(store.after(), name(store.before()))
+                        .withStores(List.of(store.after(), store.before()));
+                consequences.add(store.renumbered() ? renamed.withRenumbering(renumbering) : renamed);
+            }
+        }
+        for (String store : stores.removed()) {
+            if (!refilled.contains(store)) {
+                consequences.add(Rule.STORE_REMOVED.ofStore(store));
+            }
+        }
+        for (String store : stores.added()) {
+            boolean isRefilled = after.vertices.stream()
+                    .anyMatch(vertex -> vertex.stores.contains(store) && hasInputAsChangelog(vertex));
+            consequences.add(new Consequence(
+                            Severity.INFO,
+                            name(store) + " is a new store",
+                            isRefilled
+                                    ? "Its contents are restored from the input topic of the table."
+                                    : "It starts empty and contains only what is processed from now on.")
+                    .withStores(List.of(store)));
+        }
+    }
+
+    /** Compares the changelogs of stores that contain the same data. */
+    private void addChangelogs() {
+        Set<String> damaged = new HashSet<>();
+        consequences.forEach(each -> damaged.addAll(each.storesLosingState()));
+        List<String> restored = new ArrayList<>();
+        for (String store : kept) {
+            String changelog = InternalTopics.changelog(applicationId, store);
+            boolean loggedBefore = topics.before().containsKey(changelog);
+            boolean loggedAfter = topics.after().containsKey(changelog);
+            boolean isRefilled = refilled.contains(store);
+            if (loggedBefore && !loggedAfter && !isRefilled) {
+                consequences.add(Rule.CHANGELOG_REMOVED.ofStore(store));
+            } else if (loggedAfter && !loggedBefore) {
+                consequences.add(Rule.CHANGELOG_ADDED.ofStore(store, name(changelog)));
+            } else if ((loggedAfter || isRefilled) && !damaged.contains(store)) {
+                restored.add(store);
+            }
+        }
+        if (!restored.isEmpty()) {
+            String title = restored.size() == 1
+                    ? "1 store keeps its contents"
+                    : restored.size() + " stores keep their contents";
+            consequences.add(new Consequence(Severity.GOOD, title, "New instances restore them from Kafka.")
+                    .withStores(restored));
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package dev.topoxy.filters.topology.diff;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeKind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+
+/** A topology description as a graph. Subtopologies are identified by their index, because their ids may repeat. */
+final class TopologyGraph {
+
+    /** Subtopology index of the nodes of global stores. */
+    static final int GLOBAL = -1;
+
+    /** A node with its neighbors. */
+    static final class Vertex {
+
+        final int index;
+        final int subtopology;
+        final NodeKind kind;
+        final GeneratedName name;
+        final Set<String> topics;
+        final Set<String> stores;
+        final List<Vertex> successors = new ArrayList<>();
+        final List<Vertex> predecessors = new ArrayList<>();
+
+        /** The other ends of the topics that the application both writes and reads: sinks of a source, or vice versa. */
+        private final List<Vertex> acrossTopics = new ArrayList<>();
+
+        /** Names of successors that do not exist in the subtopology. */
+        final Set<String> missingSuccessors = new TreeSet<>();
+
+        private Vertex(
+                int index,
+                int subtopology,
+                NodeKind kind,
+                String name,
+                Collection<String> topics,
+                Collection<String> stores) {
+            this.index = index;
+            this.subtopology = subtopology;
+            this.kind = kind;
+            this.name = GeneratedName.of(name);
+            this.topics = new TreeSet<>(topics);
+            this.stores = new TreeSet<>(stores);
+        }
+
+        boolean isGlobal() {
+            return subtopology == GLOBAL;
+        }
+    }
+
+    final List<Vertex> vertices = new ArrayList<>();
+    final List<String> subtopologyIds = new ArrayList<>();
+    final InternalTopics internalTopics;
+
+    private final Map<String, List<Vertex>> writers;
+    private final Set<Vertex> allWriters = new HashSet<>();
+
+    TopologyGraph(StreamsGroupTopologyDescription description) {
+        internalTopics = InternalTopics.of(description);
+        for (Subtopology subtopology : description.subtopologies()) {
+            add(subtopologyIds.size(), subtopology.nodes());
+            subtopologyIds.add(subtopology.id());
+        }
+        for (GlobalStore store : description.globalStores()) {
+            add(GLOBAL, List.of(store.source(), store.processor()));
+        }
+        connectTopics();
+        writers = Operators.writers(this);
+        writers.values().forEach(allWriters::addAll);
+    }
+
+    /** Connects each sink to the source of its topic. Kafka Streams allows only one source for a topic. */
+    private void connectTopics() {
+        Map<String, Vertex> sources = new HashMap<>();
+        for (Vertex vertex : vertices) {
+            if (vertex.kind == NodeKind.SOURCE) {
+                vertex.topics.forEach(topic -> sources.putIfAbsent(topic, vertex));
+            }
+        }
+        for (Vertex sink : vertices) {
+            Vertex source = sink.kind == NodeKind.SINK ? sources.get(String.join("", sink.topics)) : null;
+            if (source != null) {
+                sink.acrossTopics.add(source);
+                source.acrossTopics.add(sink);
+            }
+        }
+    }
+
+    private void add(int subtopology, Collection<Node> nodes) {
+        Map<String, Vertex> byName = new HashMap<>();
+        List<Vertex> added = new ArrayList<>();
+        for (Node node : nodes) {
+            Vertex vertex = vertex(subtopology, node);
+            vertices.add(vertex);
+            added.add(vertex);
+            byName.putIfAbsent(node.name(), vertex);
+        }
+        int index = 0;
+        for (Node node : nodes) {
+            Vertex vertex = added.get(index++);
+            for (String name : new TreeSet<>(node.successors())) {
+                Vertex successor = byName.get(name);
+                if (successor == null) {
+                    vertex.missingSuccessors.add(name);
+                } else {
+                    vertex.successors.add(successor);
+                    successor.predecessors.add(vertex);
+                }
+            }
+        }
+    }
+
+    private Vertex vertex(int subtopology, Node node) {
+        int index = vertices.size();
+        if (node instanceof Source source) {
+            return new Vertex(index, subtopology, NodeKind.SOURCE, node.name(), source.topics(), Set.of());
+        }
+        if (node instanceof Sink sink) {
+            Set<String> topics = sink.topic().map(Set::of).orElse(Set.of());
+            return new Vertex(index, subtopology, NodeKind.SINK, node.name(), topics, Set.of());
+        }
+        return new Vertex(index, subtopology, NodeKind.PROCESSOR, node.name(), Set.of(), ((Processor) node).stores());
+    }
+
+    String subtopologyId(Vertex vertex) {
+        return vertex.isGlobal() ? "" : subtopologyIds.get(vertex.subtopology);
+    }
+
+    /** Returns the names that the selected vertices use, sorted. */
+    Set<String> names(Predicate<Vertex> filter, Function<Vertex, Set<String>> namesOf) {
+        Set<String> names = new TreeSet<>();
+        for (Vertex vertex : vertices) {
+            if (filter.test(vertex)) {
+                names.addAll(namesOf.apply(vertex));
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Returns whether a store or topic with a generated name gets its records from different topics than in another
+     * graph. The name then belongs to another operator, which has the same number by chance.
+     */
+    boolean belongsToAnotherOperator(String name, Function<Vertex, Set<String>> namesOf, TopologyGraph other) {
+        Predicate<Vertex> uses = vertex -> namesOf.apply(vertex).contains(name);
+        return GeneratedName.of(name).generated() && hasOtherInputs(uses, other, uses);
+    }
+
+    /** Returns whether the selected vertices get their records from different topics than those of another graph. */
+    boolean hasOtherInputs(Predicate<Vertex> filter, TopologyGraph other, Predicate<Vertex> otherFilter) {
+        Set<String> inputs = inputs(vertices.stream().filter(filter).toList());
+        Set<String> otherInputs =
+                other.inputs(other.vertices.stream().filter(otherFilter).toList());
+        return !inputs.isEmpty() && !otherInputs.isEmpty() && Collections.disjoint(inputs, otherInputs);
+    }
+
+    /** Returns the input topics whose records reach some vertices, also through topics that the application writes. */
+    Set<String> inputs(Collection<Vertex> ends) {
+        Set<String> inputs = new TreeSet<>();
+        for (Vertex vertex : reach(ends, this::upstream)) {
+            if (vertex.kind == NodeKind.SOURCE) {
+                inputs.addAll(internalTopics.excludeFrom(vertex.topics));
+            }
+        }
+        return inputs;
+    }
+
+    /** Returns the vertices that may write to a local store; none if there is no such store. */
+    List<Vertex> writers(String store) {
+        return writers.getOrDefault(store, List.of());
+    }
+
+    boolean isWriter(Vertex vertex) {
+        return allWriters.contains(vertex);
+    }
+
+    /** Returns the vertices that pass records to a vertex, directly or through a topic. */
+    List<Vertex> upstream(Vertex vertex) {
+        return vertex.kind == NodeKind.SOURCE ? vertex.acrossTopics : vertex.predecessors;
+    }
+
+    /** Returns the vertices that a vertex passes records to, directly or through a topic. */
+    List<Vertex> downstream(Vertex vertex) {
+        return vertex.kind == NodeKind.SINK ? vertex.acrossTopics : vertex.successors;
+    }
+
+    /** Returns some vertices, and all that can be reached from them. */
+    List<Vertex> reach(Collection<Vertex> starts, Function<Vertex, List<Vertex>> neighbors) {
+        List<Vertex> reached = new ArrayList<>();
+        BitSet visited = new BitSet(vertices.size());
+        Deque<Vertex> queue = new ArrayDeque<>(starts);
+        while (!queue.isEmpty()) {
+            Vertex vertex = queue.remove();
+            if (!visited.get(vertex.index)) {
+                visited.set(vertex.index);
+                reached.add(vertex);
+                queue.addAll(neighbors.apply(vertex));
+            }
+        }
+        return reached;
+    }
+}

@@ -1,0 +1,118 @@
+package dev.topoxy.filters.topology.file;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A part of a description that starts with a keyword. Kafka Streams prints each one on its own line. */
+sealed interface Statement {
+
+    /** The start of any statement. The name of a logger, such as {@code com.example.Processor:}, is none. */
+    Pattern KEYWORD = Pattern.compile("(?<![\\w.-])(?:Sub-topology|Source|Processor|Sink)\\s*+:|-->|<--");
+
+    Line line();
+
+    /** The start of a subtopology or a global store. */
+    record Heading(Line line, int id, boolean isGlobal) implements Statement {
+
+        static final Pattern START = Pattern.compile("Sub-topology\\s*+:\\s*+\\d");
+
+        private static final Pattern FORM = Pattern.compile("Sub-topology\\s*+:\\s*+(\\d{1,9})(\\s++"
+                + "for global store \\( will not generate tasks \\))?".replace(" ", "\\s*+"));
+    }
+
+    /**
+     * A node.
+     *
+     * @param value the topics of a source, the stores of a processor, or the topic of a sink; empty for a sink that
+     *     chooses the topic for each record
+     */
+    record Definition(Line line, Type type, String name, Optional<String> value) implements Statement {
+
+        enum Type {
+            SOURCE,
+            PROCESSOR,
+            SINK
+        }
+
+        static final Pattern PROPERTY = Pattern.compile("\\(\\s*+(topics|stores|topic|extractor\\s++class)\\s*+:");
+
+        /** Kafka 1.0 prints global stores in a form that is not supported, and must not be taken for a log line. */
+        private static final Pattern START = Pattern.compile("\\b(?:Source|Processor|Sink|GlobalStore)\\s*+:");
+
+        private static final Pattern FORM =
+                Pattern.compile("(Source|Processor|Sink)\\s*+:(.*)" + PROPERTY + "(.*)\\)", Pattern.DOTALL);
+
+        private static final Map<String, Type> TYPES = Map.of(
+                "Source topics", Type.SOURCE,
+                "Processor stores", Type.PROCESSOR,
+                "Sink topic", Type.SINK,
+                "Sink extractor class", Type.SINK);
+
+        private static Optional<Statement> parse(Line line, String text) {
+            Matcher form = FORM.matcher(text);
+            // Without the first condition, the search could take quadratic time.
+            if (!text.endsWith(")") || !form.matches() || form.group(2).isBlank()) {
+                return Optional.empty();
+            }
+            String property = form.group(3).replaceAll("\\s+", " ");
+            Optional<String> value = Optional.of(form.group(4).strip()).filter(any -> !property.endsWith("class"));
+            return Optional.ofNullable(TYPES.get(form.group(1) + " " + property))
+                    .map(type -> new Definition(line, type, form.group(2).strip(), value));
+        }
+    }
+
+    /** The successors or the predecessors of the node before it. */
+    record Arrow(Line line, String direction, String names) implements Statement {
+
+        static final String SUCCESSORS = "-->";
+        static final String PREDECESSORS = "<--";
+    }
+
+    /** Returns whether a text contains a heading or a node. Unlike arrows, these do not occur in other log lines. */
+    static boolean isIn(String text) {
+        Matcher node = Definition.START.matcher(text);
+        return Heading.START.matcher(text).find()
+                || (node.find() && Definition.PROPERTY.matcher(text).find(node.end()));
+    }
+
+    /**
+     * Parses the end of a line. It has several statements in Kafka 1.0, and in logs that replace line breaks.
+     *
+     * @param start the index of the first keyword
+     * @return the statements, or none if any part is not understood
+     */
+    static List<Statement> parse(Line line, int start) {
+        String text = line.text().substring(start).strip();
+        // The whole line comes first, because names can contain keywords.
+        Optional<Statement> whole = parseOne(line, text);
+        if (whole.isPresent()) {
+            return List.of(whole.get());
+        }
+        List<Statement> statements = new ArrayList<>();
+        for (String part : text.split("(?=" + KEYWORD + ")", -1)) {
+            Optional<Statement> statement = parseOne(line, part.strip());
+            if (statement.isEmpty()) {
+                return List.of();
+            }
+            statements.add(statement.get());
+        }
+        return statements;
+    }
+
+    private static Optional<Statement> parseOne(Line line, String text) {
+        for (String direction : List.of(Arrow.SUCCESSORS, Arrow.PREDECESSORS)) {
+            if (text.startsWith(direction) && !text.equals(direction)) {
+                return Optional.of(new Arrow(
+                        line, direction, text.substring(direction.length()).strip()));
+            }
+        }
+        Matcher heading = Heading.FORM.matcher(text);
+        return heading.matches()
+                ? Optional.of(new Heading(line, Integer.parseInt(heading.group(1)), heading.group(2) != null))
+                : Definition.parse(line, text);
+    }
+}

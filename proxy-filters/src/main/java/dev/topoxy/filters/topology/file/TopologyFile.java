@@ -1,0 +1,84 @@
+package dev.topoxy.filters.topology.file;
+
+import dev.topoxy.filters.topology.InternalTopics;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+
+/**
+ * A topology as text or as the JSON of Topoxy's API, from a file or a response.
+ *
+ * @param written the topology with the names in the file
+ * @param isText whether the file contains the output of {@code Topology#describe()}
+ */
+public record TopologyFile(StreamsGroupTopologyDescription written, boolean isText) {
+
+    /** The lines of a file must fit into the default heap. */
+    private static final int MAX_MEGABYTES = 4;
+
+    private static final int MAX_BYTES = MAX_MEGABYTES << 20;
+
+    /** Reads a file, which can also be a pipe. */
+    public static TopologyFile read(Path file) throws IOException, TopologyFormatException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] content = in.readNBytes(MAX_BYTES);
+            if (in.read() >= 0) {
+                throw new TopologyFormatException(
+                        "the file is larger than " + MAX_MEGABYTES + " MB: keep only the part with the topology");
+            }
+            return parse(content);
+        }
+    }
+
+    static TopologyFile parse(byte[] content) throws TopologyFormatException {
+        return parse(TextEncoding.decode(content));
+    }
+
+    public static TopologyFile parse(String content) throws TopologyFormatException {
+        return TopologyJson.recognizes(content)
+                ? new TopologyFile(TopologyJson.parse(content), false)
+                : new TopologyFile(TopologyText.parse(content), true);
+    }
+
+    /**
+     * Returns the description that a running application has. The output of {@code Topology#describe()} lacks the
+     * application id in the names of internal topics, so it is added.
+     *
+     * @param isComplete returns whether the name of an internal topic in the file already has the application id
+     */
+    public StreamsGroupTopologyDescription description(String applicationId, Predicate<String> isComplete) {
+        if (!isText) {
+            return written;
+        }
+        InternalTopics internal = InternalTopics.of(written);
+        UnaryOperator<String> complete =
+                topic -> internal.contains(topic) && !isComplete.test(topic) ? applicationId + "-" + topic : topic;
+        return new StreamsGroupTopologyDescription(
+                written.subtopologies().stream()
+                        .map(subtopology -> new Subtopology(
+                                subtopology.id(),
+                                subtopology.nodes().stream()
+                                        .map(node -> withTopics(node, complete))
+                                        .toList()))
+                        .toList(),
+                written.globalStores());
+    }
+
+    private static Node withTopics(Node node, UnaryOperator<String> name) {
+        if (node instanceof Source source) {
+            Set<String> topics = source.topics().stream().map(name).collect(Collectors.toSet());
+            return new Source(source.name(), topics, source.successors());
+        }
+        return node instanceof Sink sink ? new Sink(sink.name(), sink.topic().map(name), sink.successors()) : node;
+    }
+}

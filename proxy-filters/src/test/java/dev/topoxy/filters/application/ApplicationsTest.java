@@ -1,0 +1,101 @@
+package dev.topoxy.filters.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.testkit.ReportedMetrics;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Test;
+
+/** An application that sends heartbeats, but no metrics. */
+class ApplicationsTest {
+
+    private static final String SHOP = "shop";
+
+    private final HeapShare share = new HeapShare(HeapOwner.ADMIN, 5 << 20);
+    private Instant now = ReportedMetrics.NOW;
+    private final GroupRegistry groups = registry();
+
+    private GroupRegistry registry() {
+        return new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 1_000_000), this::nanoTime, () -> now);
+    }
+
+    private long nanoTime() {
+        return Duration.between(ReportedMetrics.NOW, now).toNanos();
+    }
+
+    /** Returns the applications as the proxy with these groups shows them. */
+    private Applications applications(GroupRegistry here) {
+        GroupCatalog catalog = new GroupCatalog(
+                "main",
+                here,
+                Optional.empty(),
+                name -> Optional.empty(),
+                name -> TopologyChanges.REJECT,
+                new TopologySummaryCache(share),
+                () -> now);
+        return new Applications(catalog, Fleet.of(groups), new ReportedMetrics("other"), () -> now);
+    }
+
+    private void join(String member) {
+        groups.heartbeat(
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId(SHOP)
+                        .setMemberId(member)
+                        .setMemberEpoch(0),
+                new StreamsGroupHeartbeatResponseData().setMemberEpoch(1).setHeartbeatIntervalMs(5_000),
+                new RequestContext(
+                        "main",
+                        SecurityProtocol.PLAINTEXT,
+                        KafkaPrincipal.ANONYMOUS,
+                        InetAddress.getLoopbackAddress(),
+                        ApiKeys.STREAMS_GROUP_HEARTBEAT.id,
+                        0,
+                        "shop-0-StreamThread-1-consumer",
+                        1),
+                false);
+    }
+
+    /** This proxy only knows from another one that the members have left. */
+    @Test
+    void every_application_that_counts_is_shown() {
+        join("a");
+        groups.left(SHOP, "a");
+        Applications applications = applications(registry());
+        try (HeapReservation memory = new HeapReservation(share)) {
+            assertThat(applications.list(memory))
+                    .extracting(Applications.Entry::name)
+                    .contains(SHOP)
+                    .allSatisfy(name -> assertThat(applications.find(name)).isPresent());
+        }
+    }
+
+    @Test
+    void an_application_that_has_just_been_restarted_is_not_to_be_restarted_again() {
+        Applications applications = applications(groups);
+        join("a");
+        now = now.plusSeconds(600);
+        join("b");
+        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
+                .contains("The first metrics arrive about 20 s after the start.");
+
+        now = now.plusSeconds(31);
+        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
+                .hasValueSatisfying(reason -> assertThat(reason)
+                        .endsWith("Restart them, unless the brokers collect the metrics themselves."));
+    }
+}

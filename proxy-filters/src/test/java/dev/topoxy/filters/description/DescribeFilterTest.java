@@ -1,0 +1,305 @@
+package dev.topoxy.filters.description;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedService;
+import dev.topoxy.filters.testkit.StreamsGroup;
+import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
+import dev.topoxy.filters.topology.DescriptionCodec;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+import org.junit.jupiter.api.Test;
+
+class DescribeFilterTest {
+
+    private final StubBroker broker = StubBroker.kafka43();
+    private final StreamsGroup group = new StreamsGroup("g1").on(broker);
+    private final ScriptedService service = new ScriptedService();
+    private final ScriptedConnection connection = new ScriptedConnection(
+            broker, new TopologyDescriptionFilters(service, TopologyDescriptionSettings.memory()));
+    private final StreamsGroupTopologyDescription description =
+            DescriptionCodec.decode(group.push("m1").topologyDescription());
+
+    @Test
+    void both_versions_of_describe_are_offered() {
+        assertThat(connection.filter(ApiKeys.STREAMS_GROUP_DESCRIBE).offer(broker.apis()))
+                .contains(ApiVersionRange.of(0, 1));
+    }
+
+    @Test
+    void a_stored_description_is_added_to_the_response_of_the_broker() {
+        service.stored.put(group.topology(), description);
+        DescribedGroup described = describe("g1").get(0);
+        assertThat(described.topologyDescriptionStatus()).isEqualTo((byte) 3);
+        assertThat(described.topologyDescription()).isEqualTo(Descriptions.described(description));
+        assertThat(described.assignorName()).isNull();
+        assertThat(described.groupState()).isEqualTo("Stable");
+        assertThat(described.members()).hasSize(1);
+    }
+
+    @Test
+    void a_describe_request_waits_for_an_earlier_push_on_the_same_connection() {
+        CompletableFuture<Void> storing = new CompletableFuture<>();
+        service.set = topology -> storing;
+        var pushed = connection.send(group.push("m1"), 0);
+        CompletableFuture<StreamsGroupDescribeResponseData> described = connection.send(
+                new StreamsGroupDescribeRequestData().setGroupIds(List.of("g1")).setIncludeTopologyDescription(true),
+                1);
+        assertThat(described).isNotDone();
+        storing.complete(null);
+        assertThat(pushed).isCompleted();
+        assertThat(described.join().groups().get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
+    }
+
+    @Test
+    void a_group_without_a_stored_description_has_the_status_not_stored() {
+        assertStatus(1);
+    }
+
+    @Test
+    void a_description_is_only_loaded_if_the_client_requests_it() {
+        service.get = topology -> {
+            throw new AssertionError("The client did not request the description");
+        };
+        for (int version = 0; version < 2; version++) {
+            StreamsGroupDescribeResponseData response = connection
+                    .<StreamsGroupDescribeResponseData>send(
+                            new StreamsGroupDescribeRequestData()
+                                    .setGroupIds(List.of("g1"))
+                                    .setIncludeAuthorizedOperations(true),
+                            version)
+                    .join();
+            assertThat(response.groups().get(0).topologyDescriptionStatus()).isZero();
+            assertThat(response.groups().get(0).topologyDescription()).isNull();
+        }
+        assertThat(broker.received(ApiKeys.STREAMS_GROUP_DESCRIBE)).allSatisfy(each -> {
+            assertThat(each.version()).isZero();
+            assertThat(((StreamsGroupDescribeRequestData) each.body()).includeAuthorizedOperations())
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void the_error_of_a_group_is_not_changed() {
+        group.describeError = Errors.GROUP_ID_NOT_FOUND;
+        DescribedGroup described = describe("g1").get(0);
+        assertThat(described.errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
+        assertThat(described.errorMessage()).isEqualTo("Group g1 not found.");
+        assertThat(described.topologyDescriptionStatus()).isZero();
+    }
+
+    @Test
+    void a_group_without_a_topology_has_no_description() {
+        broker.respond(
+                ApiKeys.STREAMS_GROUP_DESCRIBE,
+                (StreamsGroupDescribeRequestData request) -> new StreamsGroupDescribeResponseData()
+                        .setGroups(List.of(new DescribedGroup().setGroupId("g1"))));
+        assertStatus(1);
+    }
+
+    @Test
+    void a_failure_of_the_plugin_only_affects_the_description_of_that_group() {
+        service.get = topology -> {
+            throw new IllegalStateException("broken");
+        };
+        assertStatus(2);
+        service.get = topology -> CompletableFuture.failedFuture(new IllegalStateException("broken\r\nagain"));
+        assertStatus(2);
+        Sink unwritable = new Sink("x".repeat(40_000), Optional.empty(), Set.of());
+        service.get = topology -> CompletableFuture.completedFuture(Optional.of(
+                topology.groupId().equals("bad")
+                        ? new StreamsGroupTopologyDescription(
+                                List.of(new Subtopology("0", List.of(unwritable))), List.of())
+                        : description));
+        List<DescribedGroup> groups = describe("good", "bad");
+        assertThat(groups.get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
+        assertThat(groups.get(1).topologyDescriptionStatus()).isEqualTo((byte) 2);
+        assertThat(groups.get(1).topologyDescription()).isNull();
+        assertThat(groups.get(1).errorCode()).isZero();
+    }
+
+    @Test
+    void one_request_can_describe_hundreds_of_groups() {
+        service.get = topology -> CompletableFuture.supplyAsync(() -> Optional.of(description));
+        List<String> ids = IntStream.range(0, 500).mapToObj(i -> "g" + i).toList();
+
+        List<DescribedGroup> groups = describe(ids.toArray(String[]::new));
+
+        assertThat(groups).extracting(DescribedGroup::groupId).containsExactlyElementsOf(ids);
+        assertThat(groups)
+                .allSatisfy(each -> assertThat(each.topologyDescriptionStatus()).isEqualTo((byte) 3));
+    }
+
+    private ScriptedConnection connectionWith(HeapShare responses, int maxBytes) {
+        TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
+                service,
+                TestFilters.settings(maxBytes),
+                TopologyChangeSettings.OFF,
+                TopologyListener.NONE,
+                responses,
+                System::nanoTime,
+                InstantSource.system());
+        return new ScriptedConnection(broker, filters);
+    }
+
+    @Test
+    void a_small_description_is_returned_again_while_large_ones_use_the_memory() {
+        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        ScriptedConnection client = connectionWith(share, TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
+        client.send(group.join("m1"), 1).join();
+        service.stored.put(group.topology(), description);
+        StreamsGroupDescribeRequestData request = request(List.of("g1"));
+        client.send(request, 1).join();
+        assertThat(share.tryAcquire(4_900_000)).isTrue();
+
+        CompletableFuture<StreamsGroupDescribeResponseData> again = client.send(request, 1);
+        assertThat(again).isCompleted();
+        assertThat(again.join().groups().get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
+    }
+
+    @Test
+    void a_large_description_that_has_replaced_a_small_one_waits_for_memory() {
+        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        ScriptedConnection client = connectionWith(share, TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
+        client.send(group.join("m1"), 1).join();
+        client.send(group.push("m1"), 0).join();
+        client.send(request(List.of("g1")), 1).join();
+        var large = group.push("m1");
+        large.topologyDescription().subtopologies().get(0).setSubtopologyId("x".repeat(30_000));
+        client.send(large, 0).join();
+        assertThat(share.tryAcquire(4_990_000)).isTrue();
+
+        CompletableFuture<StreamsGroupDescribeResponseData> response = client.send(request(List.of("g1")), 1);
+        assertThat(response).isNotDone();
+        share.release(4_990_000);
+        assertThat(response.join().groups().get(0).topologyDescription()).isNotNull();
+    }
+
+    @Test
+    void a_description_of_unknown_size_is_returned_while_the_response_of_the_broker_uses_memory() {
+        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        assertThat(share.tryAcquire(share.capacity() / 4)).isTrue();
+        service.stored.put(group.topology(), description);
+        StreamsGroupDescribeResponseData response = connectionWith(share, 10_000_000)
+                .<StreamsGroupDescribeResponseData>send(request(List.of("g1")), 1)
+                .join();
+        assertThat(response.groups().get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
+    }
+
+    @Test
+    void descriptions_that_exceed_the_memory_get_a_retriable_error() {
+        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        int maxBytes = TopologyDescriptionSettings.DEFAULT_MAX_BYTES;
+        ScriptedConnection client = connectionWith(share, maxBytes);
+        StreamsGroupTopologyDescription large = largeDescription(maxBytes - 10_000);
+        service.get = topology -> {
+            assertThat(share.used()).isLessThanOrEqualTo(share.capacity());
+            return CompletableFuture.completedFuture(Optional.of(large));
+        };
+        Set<String> left = new LinkedHashSet<>();
+        IntStream.range(0, 20).forEach(i -> left.add("g" + i));
+        int requests = 0;
+        while (!left.isEmpty()) {
+            int before = left.size();
+            for (DescribedGroup each : client.<StreamsGroupDescribeResponseData>send(request(List.copyOf(left)), 1)
+                    .join()
+                    .groups()) {
+                if (each.errorCode() == 0) {
+                    assertThat(each.topologyDescription()).isEqualTo(Descriptions.described(large));
+                    left.remove(each.groupId());
+                } else {
+                    assertThat(Errors.forCode(each.errorCode())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+                }
+            }
+            assertThat(left).hasSizeLessThan(before);
+            assertThat(share.used()).isZero();
+            requests++;
+        }
+        assertThat(requests).isBetween(2, 5);
+    }
+
+    @Test
+    void groups_get_a_retriable_error_if_the_response_of_the_broker_is_too_large() {
+        broker.respond(ApiKeys.STREAMS_GROUP_DESCRIBE, (StreamsGroupDescribeRequestData request) -> {
+            if (request.groupIds().size() > 3) {
+                throw new CoordinatorLoadInProgressException("too large");
+            }
+            return new StreamsGroupDescribeResponseData()
+                    .setGroups(new ArrayList<>(request.groupIds().stream()
+                            .map(id -> new DescribedGroup().setGroupId(id))
+                            .toList()));
+        });
+        assertThat(describe("a", "b", "c", "d", "e", "f", "g"))
+                .extracting(DescribedGroup::groupId, group -> Errors.forCode(group.errorCode()))
+                .containsExactly(
+                        tuple("a", Errors.NONE),
+                        tuple("b", Errors.NONE),
+                        tuple("c", Errors.NONE),
+                        tuple("d", Errors.COORDINATOR_LOAD_IN_PROGRESS),
+                        tuple("e", Errors.COORDINATOR_LOAD_IN_PROGRESS),
+                        tuple("f", Errors.COORDINATOR_LOAD_IN_PROGRESS),
+                        tuple("g", Errors.COORDINATOR_LOAD_IN_PROGRESS));
+    }
+
+    private static StreamsGroupTopologyDescription largeDescription(int bytes) {
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 0; i < bytes / 1_020; i++) {
+            nodes.add(new Sink("x".repeat(1_000) + i, Optional.empty(), Set.of()));
+        }
+        return new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of());
+    }
+
+    @Test
+    void the_description_of_a_previous_topology_is_not_returned() {
+        service.stored.put(group.topology(), description);
+        group.sourceTopic = "created again with another topic";
+        assertStatus(1);
+    }
+
+    @Test
+    void an_empty_response_is_forwarded() {
+        assertThat(describe()).isEmpty();
+    }
+
+    private void assertStatus(int status) {
+        DescribedGroup described = describe("g1").get(0);
+        assertThat(described.topologyDescriptionStatus()).isEqualTo((byte) status);
+        assertThat(described.topologyDescription()).isNull();
+        assertThat(described.errorCode()).isZero();
+    }
+
+    private List<DescribedGroup> describe(String... ids) {
+        return connection
+                .<StreamsGroupDescribeResponseData>send(request(List.of(ids)), 1)
+                .join()
+                .groups();
+    }
+
+    private static StreamsGroupDescribeRequestData request(List<String> ids) {
+        return new StreamsGroupDescribeRequestData().setGroupIds(ids).setIncludeTopologyDescription(true);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.topoxy.filters.description;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedService;
+import dev.topoxy.filters.testkit.StreamsGroup;
+import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Tests which state of a group is displayed after requests of its members. */
+class GroupViewTest {
+
+    private static final int MAX_BYTES = 1_000;
+
+    private final List<String> events = new ArrayList<>();
+    private final TopologyListener listener = new TopologyListener() {
+        @Override
+        public void pushRequested() {
+            events.add("requested");
+        }
+
+        @Override
+        public void pushReceived() {
+            events.add("received");
+        }
+
+        @Override
+        public void pushStored() {
+            events.add("stored");
+        }
+
+        @Override
+        public void pushRejected(Errors error) {
+            events.add("rejected " + error);
+        }
+    };
+    private long now;
+    private final StubBroker broker = StubBroker.kafka43();
+    private final StreamsGroup group = new StreamsGroup("g1").on(broker);
+    private final ScriptedService service = new ScriptedService();
+
+    private final TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
+            service,
+            TestFilters.settings(MAX_BYTES),
+            TopologyChangeSettings.OFF,
+            listener,
+            HeapShare.of(HeapOwner.RESPONSES),
+            () -> now,
+            () -> Instant.ofEpochSecond(0, now));
+    private final GroupRegistry registry = filters.groups();
+    private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
+
+    GroupViewTest() {
+        service.requiresPush = topology -> false;
+    }
+
+    private void send(ApiMessage request, int version) {
+        connection.<ApiMessage>send(request, version).join();
+    }
+
+    private GroupView view() {
+        return registry.view("g1").orElseThrow();
+    }
+
+    @Test
+    void a_group_is_displayed_after_its_first_heartbeat() {
+        assertThat(registry.view()).isEmpty();
+        send(group.join("m1"), 1);
+        now += Duration.ofSeconds(7).toNanos();
+        send(group.heartbeat("m2"), 1);
+        now += Duration.ofSeconds(3).toNanos();
+        assertThat(view().topology()).contains(group.topology());
+        assertThat(view().firstSeen()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(view().lastSeen()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(view().members()).isEqualTo(2);
+        assertThat(view().canPush()).isTrue();
+        assertThat(registry.view()).containsExactly(view());
+    }
+
+    @Test
+    void members_that_leave_or_stop_sending_heartbeats_are_not_counted() {
+        send(group.join("m1"), 1);
+        send(group.join("m2"), 1);
+        send(group.heartbeat("m2").setMemberEpoch(-1), 1);
+        assertThat(view().members()).isEqualTo(1);
+        now += Duration.ofMinutes(6).toNanos();
+        assertThat(view().members()).isZero();
+    }
+
+    @Test
+    void a_requested_push_is_displayed_until_it_is_stored() {
+        service.requiresPush = topology -> true;
+        send(group.join("m1"), 1);
+        now += Duration.ofSeconds(2).toNanos();
+        assertThat(view().sinceRequest()).contains(Duration.ofSeconds(2));
+        send(group.push("m1"), 0);
+        assertThat(view().sinceRequest()).isEmpty();
+        assertThat(view().rejection()).isEmpty();
+        assertThat(events).containsExactly("requested", "received", "stored");
+    }
+
+    @Test
+    void the_reason_for_a_rejected_push_is_displayed_until_another_one_is_stored() {
+        send(group.join("m1"), 1);
+        group.sourceTopic = "x".repeat(MAX_BYTES);
+        send(group.push("m1"), 0);
+        assertThat(view().rejection().orElseThrow()).contains("is larger than the 1000 bytes");
+        assertThat(events).containsExactly("received", "rejected STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED");
+        group.sourceTopic = "in";
+        send(group.push("m1"), 0);
+        assertThat(view().rejection()).isEmpty();
+    }
+
+    @Test
+    void a_rejected_push_of_a_client_outside_the_group_is_not_displayed() {
+        send(group.join("m1"), 1);
+        send(group.push("stranger"), 0);
+        assertThat(view().rejection()).isEmpty();
+        assertThat(events).containsExactly("received", "rejected UNKNOWN_MEMBER_ID");
+    }
+
+    @Test
+    void the_partial_topology_of_an_older_client_is_displayed() {
+        send(group.join("m1"), 0);
+        assertThat(view().canPush()).isFalse();
+        assertThat(view().partialTopology())
+                .contains(new PartialTopology(List.of(new PartialTopology.Subtopology(
+                        "0", List.of("in"), List.of(), List.of(), List.of(), List.of()))));
+    }
+
+    @Test
+    void the_partial_topology_of_a_previous_version_is_not_displayed() {
+        send(group.join("m1"), 0);
+        group.sourceTopic = "changed";
+        send(group.join("m2"), 1);
+        assertThat(view().partialTopology()).isEmpty();
+    }
+
+    @Test
+    void the_pushes_of_a_version_are_not_displayed_after_a_rollback_to_older_clients() {
+        group.sourceTopic = "x".repeat(MAX_BYTES);
+        send(group.join("m1"), 1);
+        send(group.push("m1"), 0);
+        group.sourceTopic = "in";
+        send(group.join("m2"), 0);
+        assertThat(view().rejection()).isEmpty();
+        assertThat(view().canPush()).isFalse();
+        assertThat(view().partialTopology()).isPresent();
+    }
+
+    @Test
+    void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
+        GroupRegistry small = new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 100_000), () -> now);
+        small.learn(group.topology());
+        group.sourceTopic = "x".repeat(10_000);
+        small.learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.view("g1").orElseThrow().partialTopology()).isEmpty();
+        group.sourceTopic = "x".repeat(1_000);
+        small.learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.view("g1").orElseThrow().partialTopology()).isPresent();
+    }
+}

@@ -1,0 +1,345 @@
+package dev.topoxy.filters.description.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.filters.description.DescribeTopics;
+import dev.topoxy.filters.description.NativeMode;
+import dev.topoxy.filters.description.RefreshMode;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.PluginJar;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.zip.ZipEntry;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PluginLoaderTest {
+
+    private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
+
+    private static final String PLUGIN_TEMPLATE = """
+            package acme;
+            import dev.topoxy.plugin.*;
+            import java.util.*;
+            import java.util.concurrent.*;
+            import org.apache.kafka.common.*;
+            import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+            import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+            public %s class OwnPlugin implements StreamsGroupTopologyDescriptionPlugin {
+                %s
+                public void configure(Map<String, ?> configs) { %s }
+                public boolean requiresTopologyPush(AuthorizableRequestContext c, String g, Uuid id) { return true; }
+                public CompletableFuture<Void> setTopology(
+                        AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext c, String g) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                public CompletableFuture<StreamsGroupTopologyDescription> getTopology(
+                        AuthorizableRequestContext c, String g, Uuid id) {
+                    return CompletableFuture.failedFuture(new IllegalStateException(%s));
+                }
+                public void close() {}
+            }
+            """;
+
+    private static final String RELEASED = """
+            package acme;
+            import java.util.*;
+            import java.util.concurrent.*;
+            import org.apache.kafka.coordinator.group.api.streams.*;
+            public class ReleasedPlugin implements StreamsGroupTopologyDescriptionPlugin {
+                private final Map<String, StreamsGroupTopologyDescription> stored = new ConcurrentHashMap<>();
+                public void configure(Map<String, ?> configs) {}
+                public CompletableFuture<Void> setTopology(String g, int e, StreamsGroupTopologyDescription d) {
+                    stored.put(g + e, d);
+                    return CompletableFuture.completedFuture(null);
+                }
+                public CompletableFuture<Void> deleteTopology(String g) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                public CompletableFuture<StreamsGroupTopologyDescription> getTopology(String g, int e) {
+                    return CompletableFuture.completedFuture(stored.get(g + e));
+                }
+                public void close() {}
+            }
+            """;
+
+    @TempDir
+    private Path temporary;
+
+    private Path plugins;
+
+    @BeforeEach
+    void createDirectory() throws IOException {
+        plugins = Files.createDirectory(temporary.resolve("plugins"));
+    }
+
+    private static String pluginSource(String constructor, String configure, String result) {
+        return String.format(PLUGIN_TEMPLATE, "", constructor, configure, result);
+    }
+
+    private Path jar(String className, String source, String name) throws IOException {
+        return PluginJar.in(temporary).with(className, source).writeTo(plugins.resolve(name));
+    }
+
+    private TopologyDescriptionSettings settings(String plugin, Optional<Path> directory) {
+        return new TopologyDescriptionSettings(
+                plugin,
+                directory,
+                Map.of("url", "x"),
+                0,
+                NativeMode.AUTO,
+                Duration.ofSeconds(10),
+                1,
+                1,
+                RefreshMode.NEVER,
+                DescribeTopics.GROUP);
+    }
+
+    private TopologyDescriptionService create(String plugin) throws PluginLoadException {
+        return PluginLoader.load("c", "", settings(plugin, Optional.of(plugins)), PluginListener.NONE);
+    }
+
+    private String loadError(String plugin) {
+        try (var service = create(plugin)) {
+            throw new AssertionError("Loaded " + service);
+        } catch (PluginLoadException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Returns the result or the error message of {@code getTopology}. */
+    private static String response(TopologyDescriptionService service) {
+        try {
+            return String.valueOf(service.getTopology(TestClient.ALICE, VERSION).join());
+        } catch (CompletionException e) {
+            return String.valueOf(e.getCause() == null ? null : e.getCause().getMessage());
+        }
+    }
+
+    @Test
+    void a_plugin_with_the_interface_of_the_proxy_is_loaded_and_configured() throws Exception {
+        jar(
+                "acme.OwnPlugin",
+                pluginSource("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
+                "own.jar");
+        try (var service = create("acme.OwnPlugin")) {
+            assertThat(service).isInstanceOf(PluginService.class);
+            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                    .isTrue();
+            assertThat(response(service)).isEqualTo("configured {url=x}");
+        }
+    }
+
+    @Test
+    void finding_a_plugin_does_not_execute_its_code() throws Exception {
+        jar(
+                "acme.OwnPlugin",
+                pluginSource("static final int SIDE_EFFECT = 1 / Integer.parseInt(\"0\");", "", "\"\""),
+                "eager.jar");
+        PluginLoader.check(settings("acme.OwnPlugin", Optional.of(plugins)));
+        assertThat(loadError("acme.OwnPlugin"))
+                .contains("class acme.OwnPlugin failed to initialize its static fields with", "ArithmeticException");
+        assertThatThrownBy(() -> PluginLoader.check(settings("acme.Other", Optional.of(plugins))))
+                .isInstanceOf(PluginLoadException.class)
+                .hasMessageContaining("class acme.Other is neither in a jar of plugins.directory");
+    }
+
+    @Test
+    void a_plugin_with_the_interface_of_kafka_is_loaded_with_an_adapter() throws Exception {
+        jar("acme.ReleasedPlugin", RELEASED, "released.jar");
+        try (var service = create("acme.ReleasedPlugin")) {
+            assertThat(service).isInstanceOf(KafkaPluginService.class);
+            var description = Descriptions.withProcessor("p");
+            service.setTopology(TestClient.ALICE, VERSION, description).join();
+            assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
+        }
+    }
+
+    @Test
+    void a_plugin_can_extend_TopologyDescriptionStore() throws Exception {
+        jar("acme.Shelf", """
+                package acme;
+                import dev.topoxy.plugin.TopologyDescriptionStore;
+                import java.util.concurrent.*;
+                import org.apache.kafka.common.Uuid;
+                import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+                import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+                public class Shelf extends TopologyDescriptionStore {
+                    private volatile StreamsGroupTopologyDescription stored;
+                    protected CompletableFuture<Void> store(
+                            AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
+                        stored = d;
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    protected CompletableFuture<StreamsGroupTopologyDescription> load(String g, Uuid id) {
+                        return CompletableFuture.completedFuture(stored);
+                    }
+                    protected CompletableFuture<Void> remove(String g) {
+                        stored = null;
+                        return CompletableFuture.completedFuture(null);
+                    }
+                }
+                """, "shelf.jar");
+        try (var service = create("acme.Shelf")) {
+            await().atMost(Duration.ofSeconds(10))
+                    .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, false));
+            var description = Descriptions.withProcessor("p");
+            service.setTopology(TestClient.ALICE, VERSION, description).join();
+            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                    .isFalse();
+            assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
+        }
+    }
+
+    @Test
+    void plugins_can_use_different_versions_of_a_library() throws Exception {
+        String result = "acme.Library.VERSION + isolated()";
+        String isolated = """
+                private static String isolated() {
+                    try {
+                        Class.forName("ch.qos.logback.classic.Logger");
+                        return " sees the product";
+                    } catch (ClassNotFoundException e) {
+                        boolean context = Thread.currentThread().getContextClassLoader() == OwnPlugin.class.getClassLoader();
+                        return context ? " alone" : " without context";
+                    }
+                }
+                """;
+        for (String version : new String[] {"1", "2"}) {
+            Path directory = plugins.resolve("v" + version);
+            Path library = PluginJar.in(temporary)
+                    .with(
+                            "acme.Library",
+                            "package acme; public class Library { public static final Object VERSION = \"" + version
+                                    + "\"; }")
+                    .writeTo(directory.resolve("library.jar"));
+            String source = pluginSource(isolated, "", result).replace("OwnPlugin", "OwnPlugin" + version);
+            PluginJar.in(temporary)
+                    .with("acme.OwnPlugin" + version, source)
+                    .withDependency(library)
+                    .writeTo(directory.resolve("plugin.jar"));
+        }
+        try (var first = create("acme.OwnPlugin1");
+                var second = create("acme.OwnPlugin2")) {
+            assertThat(response(first)).isEqualTo("1 alone");
+            assertThat(response(second)).isEqualTo("2 alone");
+        }
+    }
+
+    @Test
+    void a_plugin_on_the_class_path_is_found() throws Exception {
+        String name = MemoryTopologyStore.class.getName();
+        try (var service = PluginLoader.load("c", "", settings(name, Optional.empty()), PluginListener.NONE)) {
+            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void the_error_for_a_missing_class_lists_the_searched_locations() {
+        assertThat(loadError("acme.Missing"))
+                .contains("acme.Missing", "plugins.directory " + plugins, "class path", "put the plugin's jar there");
+        assertThatThrownBy(() ->
+                        PluginLoader.load("c", "", settings("acme.Missing", Optional.empty()), PluginListener.NONE))
+                .isInstanceOf(PluginLoadException.class)
+                .hasMessageContaining("plugins.directory is not set");
+    }
+
+    @Test
+    void the_error_for_a_duplicate_class_names_both_jars() throws Exception {
+        jar("acme.ReleasedPlugin", RELEASED, "a.jar");
+        jar("acme.ReleasedPlugin", RELEASED, "b.jar");
+        assertThat(loadError("acme.ReleasedPlugin")).contains("more than one", "a.jar and b.jar", "keep only one");
+    }
+
+    @Test
+    void a_missing_directory_and_a_corrupt_jar_are_reported() throws Exception {
+        Files.writeString(plugins.resolve("broken.jar"), "no zip");
+        assertThat(loadError("acme.Any")).contains("broken.jar is not a readable jar", "replace or remove");
+        Path absent = temporary.resolve("absent");
+        assertThatThrownBy(() ->
+                        PluginLoader.load("c", "", settings("acme.Any", Optional.of(absent)), PluginListener.NONE))
+                .hasMessageContaining(absent + " is not a directory");
+    }
+
+    @Test
+    void an_unusable_constructor_is_reported_with_the_reason() throws Exception {
+        jar("acme.OwnPlugin", pluginSource("public OwnPlugin(String url) {}", "", "\"\""), "own.jar");
+        assertThat(loadError("acme.OwnPlugin")).contains("no public constructor without arguments");
+        jar(
+                "acme.OwnPlugin",
+                pluginSource("public OwnPlugin() { throw new IllegalStateException(\"no disk\"); }", "", "\"\""),
+                "own.jar");
+        assertThat(loadError("acme.OwnPlugin"))
+                .contains("failed in its constructor", "IllegalStateException", "no disk");
+        jar("acme.OwnPlugin", String.format(PLUGIN_TEMPLATE, "abstract", "", "", "\"\""), "own.jar");
+        assertThat(loadError("acme.OwnPlugin")).contains("not abstract");
+    }
+
+    @Test
+    void the_error_for_a_class_that_is_no_plugin_names_both_interfaces() throws Exception {
+        jar("acme.Other", "package acme; public class Other {}", "other.jar");
+        assertThat(loadError("acme.Other"))
+                .contains("neither", "dev.topoxy.plugin.Streams", "org.apache.kafka.coordinator.group.api.streams");
+    }
+
+    @Test
+    void the_error_for_rejected_settings_has_the_message_of_the_plugin() throws Exception {
+        jar(
+                "acme.OwnPlugin",
+                pluginSource("", "throw new IllegalArgumentException(\"url\\nis bad\");", "\"\""),
+                "own.jar");
+        assertThat(loadError("acme.OwnPlugin")).contains("[url]", "IllegalArgumentException", "url\\nis bad");
+    }
+
+    @Test
+    void a_class_compiled_for_a_newer_java_version_is_reported() throws Exception {
+        Path jar = jar("acme.ReleasedPlugin", RELEASED, "released.jar");
+        byte[] bytes;
+        try (var file = new JarFile(jar.toFile());
+                var in = file.getInputStream(new ZipEntry("acme/ReleasedPlugin.class"))) {
+            bytes = in.readAllBytes();
+        }
+        bytes[7] = 120;
+        try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new ZipEntry("acme/ReleasedPlugin.class"));
+            out.write(bytes);
+        }
+        assertThat(loadError("acme.ReleasedPlugin")).contains("newer Java", "120.0", "compile the plugin for this one");
+    }
+
+    @Test
+    void a_missing_library_is_reported_with_a_suggested_fix() throws Exception {
+        Path library = PluginJar.in(temporary)
+                .with("acme.Library", "package acme; public class Library { public static void touch() {} }")
+                .writeTo(temporary.resolve("library.jar"));
+        for (String source : new String[] {
+            pluginSource("", "acme.Library.touch();", "\"\""),
+            pluginSource("static { acme.Library.touch(); }", "", "\"\"")
+        }) {
+            PluginJar.in(temporary)
+                    .with("acme.OwnPlugin", source)
+                    .withDependency(library)
+                    .writeTo(plugins.resolve("own.jar"));
+            assertThat(loadError("acme.OwnPlugin")).contains("acme/Library", "jar and its libraries");
+        }
+    }
+}

@@ -1,0 +1,484 @@
+package dev.topoxy.filters.description.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.testkit.PushedBy;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Timeout(30)
+class PluginServiceTest {
+
+    private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
+    private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
+    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration SHORT = Duration.ofMillis(100);
+
+    private final ScriptedPlugin plugin = new ScriptedPlugin();
+    private final List<String> events = Collections.synchronizedList(new ArrayList<>());
+    private final List<PluginService> opened = new ArrayList<>();
+
+    private PluginService service(Duration timeout, int threads, int queue) {
+        return service(timeout, threads, queue, getClass().getClassLoader());
+    }
+
+    private PluginService service(Duration timeout, int threads, int queue, ClassLoader loader) {
+        PluginListener listener = (operation, nanos, failed) -> events.add(operation + (failed ? " failed" : ""));
+        var loaded = new LoadedPlugin("scripted", plugin, loader, () -> {});
+        var service = new PluginService(plugin, new PluginCalls("c", loaded, timeout, threads, queue, listener));
+        opened.add(service);
+        return service;
+    }
+
+    @AfterEach
+    void close() {
+        opened.forEach(PluginService::close);
+    }
+
+    private static Throwable failure(CompletableFuture<?> future) {
+        Throwable thrown = catchThrowable(future::join);
+        assertThat(thrown).isInstanceOf(CompletionException.class);
+        return Objects.requireNonNull(thrown.getCause());
+    }
+
+    private CompletableFuture<Void> set(PluginService service) {
+        return service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION);
+    }
+
+    private static void decide(PluginService service, int times) {
+        for (int i = 0; i < times; i++) {
+            service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+        }
+    }
+
+    @Test
+    void a_plugin_that_repeatedly_blocks_heartbeats_is_logged_once() {
+        var service = service(LONG, 1, 1);
+        Callable<Boolean> quick = () -> false;
+        Callable<Boolean> slow = () -> {
+            Thread.sleep(20);
+            return false;
+        };
+        try (var log = new LogLines(PluginCalls.class)) {
+            plugin.required = slow;
+            decide(service, 3);
+            plugin.required = quick;
+            decide(service, 1);
+            assertThat(log.warnings()).isEmpty();
+
+            plugin.required = slow;
+            decide(service, 10);
+            assertThat(log.warnings()).singleElement().asString().contains("repeatedly blocks in requiresTopologyPush");
+        }
+    }
+
+    static Stream<Arguments> failures() {
+        return Stream.of(
+                Arguments.of("invalid", new InvalidRequestException("no source"), Errors.INVALID_REQUEST, "no source"),
+                Arguments.of(
+                        "wrapped",
+                        new CompletionException(new ExecutionException(new InvalidRequestException("no source"))),
+                        Errors.INVALID_REQUEST,
+                        "no source"),
+                Arguments.of(
+                        "too large",
+                        new TopologyDescriptionTooLargeException("9 bytes"),
+                        Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                        "9 bytes"),
+                Arguments.of(
+                        "full",
+                        new StoreFullException("Raise -Xmx."),
+                        Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                        "Raise -Xmx."),
+                Arguments.of(
+                        "anything else",
+                        new IllegalStateException("jdbc:secret"),
+                        Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                        "The topology description plugin failed."),
+                Arguments.of(
+                        "an error",
+                        new NoClassDefFoundError("x"),
+                        Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                        "The topology description plugin failed."));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("failures")
+    void thrown_and_returned_failures_are_mapped_to_error_codes(
+            String name, Throwable failure, Errors error, String message) {
+        List<Callable<CompletableFuture<Void>>> failureModes =
+                List.of(() -> CompletableFuture.failedFuture(failure), () -> {
+                    if (failure instanceof Error e) {
+                        throw e;
+                    }
+                    throw (Exception) failure;
+                });
+        for (var failureMode : failureModes) {
+            plugin.set = failureMode;
+            var service = service(LONG, 1, 1);
+            try (var log = new LogLines(PluginCalls.class)) {
+                Throwable response = failure(set(service));
+                assertThat(response).isInstanceOf(ApiException.class).hasMessage(message);
+                assertThat(Errors.forException(response)).isEqualTo(error);
+                assertThat(log.warnings())
+                        .singleElement()
+                        .asString()
+                        .contains("scripted", "'g'", "'app-1'", "'User:alice'", "127.0.0.1");
+            }
+        }
+    }
+
+    static Stream<Arguments> misbehaviours() {
+        return Stream.of(
+                Arguments.of("returns null", script(() -> null)),
+                Arguments.of("never completes", script(CompletableFuture::new)),
+                Arguments.of("blocks", script(() -> {
+                    new CountDownLatch(1).await();
+                    return null;
+                })),
+                Arguments.of("overflows the stack", script(() -> {
+                    throw new StackOverflowError();
+                })),
+                Arguments.of("throws a checked exception", script(() -> {
+                    throw new IOException("disk");
+                })),
+                Arguments.of("interrupts its thread and fails", script(() -> {
+                    Thread.currentThread().interrupt();
+                    throw new IllegalStateException();
+                })),
+                Arguments.of("returns a future that throws when listened to", script(() -> new CompletableFuture<>() {
+                    @Override
+                    public CompletableFuture<Void> whenComplete(BiConsumer<? super Void, ? super Throwable> action) {
+                        throw new IllegalStateException("no");
+                    }
+                })));
+    }
+
+    private static Callable<CompletableFuture<Void>> script(Callable<CompletableFuture<Void>> script) {
+        return script;
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("misbehaviours")
+    void a_faulty_call_does_not_affect_later_calls(String name, Callable<CompletableFuture<Void>> script) {
+        var service = service(SHORT, 1, 1);
+        plugin.set = script;
+        Throwable response = failure(set(service));
+        assertThat(Errors.forException(response)).isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
+        assertThat(response.getMessage()).contains("plugin");
+
+        plugin.get = () -> {
+            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+            return CompletableFuture.completedFuture(DESCRIPTION);
+        };
+        await().atMost(Duration.ofSeconds(10))
+                .untilAsserted(() -> assertThat(service.getTopology(TestClient.ALICE, VERSION))
+                        .succeedsWithin(LONG)
+                        .isEqualTo(Optional.of(DESCRIPTION)));
+    }
+
+    @Test
+    void the_error_message_has_the_timeout() {
+        plugin.set = CompletableFuture::new;
+        assertThat(failure(set(service(SHORT, 1, 1)))).hasMessageContaining("within 100 ms");
+        assertThat(events).containsExactly("SET failed");
+    }
+
+    @Test
+    void a_plugin_can_complete_a_call_on_any_thread() {
+        plugin.set = () -> CompletableFuture.runAsync(() -> {}, task -> new Thread(task).start());
+        assertThat(set(service(LONG, 1, 1))).succeedsWithin(LONG);
+    }
+
+    @Test
+    void only_the_first_completion_of_a_call_is_used() {
+        var twice = new CompletableFuture<Void>();
+        plugin.set = () -> twice;
+        var response = set(service(LONG, 1, 1));
+        twice.complete(null);
+        assertThat(response).succeedsWithin(LONG);
+        twice.obtrudeException(new IllegalStateException("second completion"));
+        assertThat(response).succeedsWithin(LONG);
+    }
+
+    @Test
+    void the_number_of_queued_calls_is_limited_if_a_plugin_blocks_all_threads() throws Exception {
+        var release = new CountDownLatch(1);
+        var entered = new CountDownLatch(2);
+        plugin.set = () -> {
+            entered.countDown();
+            while (release.getCount() > 0) {
+                try {
+                    release.await();
+                } catch (InterruptedException e) {
+                    // This plugin ignores interrupts.
+                }
+            }
+            return CompletableFuture.completedFuture(null);
+        };
+        var service = service(LONG, 2, 3);
+        var responses = new ArrayList<CompletableFuture<Void>>();
+        for (int i = 0; i < 1_000; i++) {
+            responses.add(set(service));
+        }
+        assertThat(responses.stream().filter(response -> !response.isDone())).hasSize(5);
+        assertThat(failure(responses.get(999))).hasMessageContaining("plugin.queue = 3");
+        entered.await();
+        release.countDown();
+        assertThat(responses.stream().limit(5))
+                .allSatisfy(response -> assertThat(response).succeedsWithin(LONG));
+    }
+
+    @Test
+    void calls_that_timed_out_are_removed_from_the_queue() {
+        var release = new CountDownLatch(1);
+        plugin.set = () -> {
+            while (release.getCount() > 0) {
+                Thread.onSpinWait();
+            }
+            return CompletableFuture.completedFuture(null);
+        };
+        var service = service(SHORT, 1, 1);
+        for (int i = 0; i < 5; i++) {
+            var running = set(service);
+            var waiting = set(service);
+            assertThat(failure(running)).hasMessageContaining("within 100 ms");
+            assertThat(failure(waiting)).hasMessageContaining("within 100 ms");
+        }
+        release.countDown();
+        await().atMost(LONG).untilAsserted(() -> assertThat(set(service)).succeedsWithin(LONG));
+    }
+
+    @Test
+    void thousands_of_descriptions_can_be_loaded_concurrently() {
+        plugin.get = () -> CompletableFuture.completedFuture(DESCRIPTION);
+        var service = service(LONG, 4, 256);
+        var reads = Stream.generate(() -> service.getTopology(TestClient.ALICE, VERSION))
+                .limit(2_000)
+                .toList();
+        assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(LONG));
+    }
+
+    @Test
+    void thousands_of_descriptions_can_be_deleted_at_once() {
+        var allRequested = new CountDownLatch(1);
+        plugin.delete = () -> {
+            allRequested.await();
+            return CompletableFuture.completedFuture(null);
+        };
+        var service = service(LONG, 4, 256);
+        var deletions = Stream.generate(() -> service.deleteTopology(TestClient.ALICE, "g"))
+                .limit(2_000)
+                .toList();
+        allRequested.countDown();
+        assertThat(deletions).allSatisfy(deletion -> assertThat(deletion).succeedsWithin(LONG));
+    }
+
+    @Test
+    void a_missing_description_is_empty_but_a_load_error_is_a_failure() {
+        var service = service(LONG, 1, 1);
+        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
+        plugin.get = () -> null;
+        assertThat(failure(service.getTopology(TestClient.ALICE, VERSION))).isInstanceOf(PluginCallException.class);
+        plugin.get = () -> CompletableFuture.failedFuture(new IllegalStateException("x"));
+        assertThat(failure(service.getTopology(TestClient.ALICE, VERSION))).isInstanceOf(IllegalStateException.class);
+        plugin.delete = () -> null;
+        assertThat(failure(service.deleteTopology(TestClient.ALICE, "g"))).isInstanceOf(PluginCallException.class);
+        plugin.delete = () -> CompletableFuture.completedFuture(null);
+        assertThat(service.deleteTopology(TestClient.ALICE, "g")).succeedsWithin(LONG);
+    }
+
+    @Test
+    void no_push_is_requested_if_the_plugin_fails_and_the_failure_is_logged_once() {
+        var service = service(LONG, 1, 1);
+        plugin.required = () -> {
+            throw new IllegalStateException("x");
+        };
+        try (var log = new LogLines(PluginCalls.class)) {
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                        .isFalse();
+            }
+            assertThat(log.warnings()).hasSize(1);
+        }
+        plugin.required = () -> {
+            throw new NoClassDefFoundError("x");
+        };
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isFalse();
+        plugin.required = () -> true;
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isTrue();
+        assertThat(events).contains("REQUIRES_PUSH failed", "REQUIRES_PUSH");
+    }
+
+    @Test
+    void a_plugin_that_blocks_the_event_loop_is_logged_once() {
+        var service = service(LONG, 1, 1);
+        plugin.required = () -> {
+            long end = System.nanoTime() + Duration.ofMillis(6).toNanos();
+            while (System.nanoTime() < end) {
+                Thread.onSpinWait();
+            }
+            return true;
+        };
+        try (var log = new LogLines(PluginCalls.class)) {
+            service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+            assertThat(log.warnings()).as("the first call, which loads classes").isEmpty();
+            for (int i = 0; i < 5; i++) {
+                assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                        .isTrue();
+            }
+            assertThat(log.warnings()).singleElement().asString().contains("scripted", "requiresTopologyPush");
+        }
+    }
+
+    @Test
+    void the_context_class_loader_is_that_of_the_plugin_during_calls() {
+        var pluginLoader = new ClassLoader(getClass().getClassLoader()) {};
+        var service = service(LONG, 1, 1, pluginLoader);
+        var seen = new AtomicReference<ClassLoader>();
+        plugin.required = () -> {
+            seen.set(Thread.currentThread().getContextClassLoader());
+            return true;
+        };
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+        assertThat(seen).hasValue(pluginLoader);
+        assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
+        plugin.set = () -> {
+            seen.set(Thread.currentThread().getContextClassLoader());
+            return CompletableFuture.completedFuture(null);
+        };
+        seen.set(null);
+        set(service).join();
+        assertThat(seen).hasValue(pluginLoader);
+    }
+
+    @Test
+    void closing_the_service_cancels_pending_calls_and_rejects_new_ones() {
+        var service = service(LONG, 1, 1);
+        plugin.set = CompletableFuture::new;
+        var closes = new AtomicInteger();
+        plugin.close = () -> closes.incrementAndGet() == 1;
+        var response = set(service);
+        service.close();
+        assertThat(failure(response)).hasMessageContaining("closing");
+        assertThat(closes).hasValue(1);
+        assertThat(failure(set(service))).hasMessageContaining("closing");
+        plugin.required = () -> true;
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isFalse();
+    }
+
+    @Test
+    void a_plugin_that_hangs_or_fails_in_close_does_not_block_the_shutdown() {
+        plugin.close = () -> {
+            new CountDownLatch(1).await();
+            return true;
+        };
+        try (var log = new LogLines(LoadedPlugin.class)) {
+            service(SHORT, 1, 1).close();
+            assertThat(log.warnings()).singleElement().asString().contains("did not close within 100 ms");
+        }
+        plugin.close = () -> {
+            throw new IllegalStateException("x");
+        };
+        try (var log = new LogLines(LoadedPlugin.class)) {
+            service(LONG, 1, 1).close();
+            assertThat(log.warnings()).singleElement().asString().contains("failed to close");
+        }
+    }
+
+    @Test
+    void text_from_clients_is_escaped_in_log_messages() {
+        var mallory = new TestClient("a\nWARN fake", new KafkaPrincipal("User", "\u202Emallory"));
+        var version = new TopologyVersion("g\r\n\"x\"" + "y".repeat(1_000), 0, new Uuid(1, 1));
+        plugin.set = () -> CompletableFuture.failedFuture(new InvalidRequestException("bad\u0007 name"));
+        try (var log = new LogLines(PluginCalls.class)) {
+            assertThatThrownBy(service(LONG, 1, 1).setTopology(mallory, version, DESCRIPTION)::join)
+                    .isInstanceOf(CompletionException.class);
+            assertThat(log.warnings()).singleElement().asString().satisfies(line -> {
+                assertThat(line).doesNotContain("\n", "\r", "\u0007", "\u202E").contains("\\n", "\"x\"");
+                assertThat(line.length()).isLessThan(1_000);
+            });
+        }
+    }
+
+    @Test
+    void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
+        var member = new PushedBy("m1", 0, VERSION.id());
+        try (var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE)) {
+            service.setTopology(member, VERSION, DESCRIPTION).join();
+            for (String processor : List.of("a", "b", "b", "p")) {
+                StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
+                service.refreshTopology(member, VERSION, description).join();
+
+                assertThat(service.getTopology(member, VERSION).join()).contains(description);
+                assertThat(service.history()
+                                .orElseThrow()
+                                .summary("g")
+                                .orElseThrow()
+                                .id())
+                        .isEqualTo(DescriptionDigest.deriveId(VERSION.id(), DescriptionDigest.of(description)));
+            }
+            assertThat(service.history()
+                            .orElseThrow()
+                            .summary("g")
+                            .orElseThrow()
+                            .versions())
+                    .isEqualTo(4);
+        }
+    }
+
+    @Test
+    void the_memory_store_can_be_created_from_settings() throws Exception {
+        var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isTrue();
+        service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
+        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEqualTo(Optional.of(DESCRIPTION));
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isFalse();
+        service.deleteTopology(TestClient.ALICE, "g").join();
+        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
+        service.close();
+    }
+}

@@ -1,0 +1,243 @@
+package dev.topoxy.filters.description.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.PushedBy;
+import dev.topoxy.filters.topology.DescriptionJson;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GroupDocumentTest {
+
+    private static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678Z");
+    private static final StreamsGroupTopologyDescription ALL_KINDS = new StreamsGroupTopologyDescription(
+            List.of(new Subtopology(
+                    "0",
+                    List.of(
+                            new Source("quo\"te\u0000\u202e\n", Set.of("in"), Set.of("p")),
+                            new Processor("p", Set.of("größe"), Set.of("dynamic", "out")),
+                            new Sink("dynamic", Optional.empty(), Set.of()),
+                            new Sink("out", Optional.of("out"), Set.of())))),
+            List.of(new GlobalStore(
+                    new Source("g", Set.of("global"), Set.of("gp")), new Processor("gp", Set.of("gs"), Set.of()))));
+
+    private static DescriptionVersion version(int number, String processor) {
+        return version(number, Descriptions.withProcessor(processor));
+    }
+
+    private static DescriptionVersion version(int number, StreamsGroupTopologyDescription description) {
+        Uuid id = new Uuid(number, number);
+        return DescriptionVersion.pushed(
+                new PushedBy("member-" + number, number, id), id, description, NOW.plusSeconds(number));
+    }
+
+    @Test
+    void the_latest_distinct_descriptions_are_kept_with_the_newest_first() {
+        GroupDocument document = GroupDocument.of("g", version(1, "a"));
+        for (String processor : List.of("b", "c", "d")) {
+            document = document.with(version(processor.charAt(0), processor), 3);
+        }
+        assertThat(document.versions()).containsExactly(version('d', "d"), version('c', "c"), version('b', "b"));
+        assertThat(document.current().memberId()).isEqualTo("member-" + (int) 'd');
+        assertThat(document.lastSeen()).isEqualTo(NOW.plusSeconds('d'));
+    }
+
+    @Test
+    void an_unchanged_description_of_another_topology_replaces_the_id_of_the_latest_version() {
+        GroupDocument document = GroupDocument.of("g", version(1, "a")).with(version(2, "a"), 10);
+        assertThat(document.versions()).hasSize(1);
+        assertThat(document.current().id()).isEqualTo(new Uuid(2, 2));
+        assertThat(document.current().topologyEpoch()).isEqualTo(2);
+        assertThat(document.current().memberId()).isEqualTo("member-1");
+        assertThat(document.at(new Uuid(2, 2))).contains(document.current());
+        assertThat(document.at(new Uuid(1, 1))).isEmpty();
+    }
+
+    @Test
+    void merging_concurrently_written_documents_keeps_all_versions() {
+        GroupDocument before = GroupDocument.of("g", version(1, "a"));
+        GroupDocument earlier = before.with(version(3, "b"), 10);
+        GroupDocument later = before.with(version(2, "c"), 10);
+
+        GroupDocument merged = later.mergedWith(earlier, 10);
+        assertThat(merged.versions()).containsExactly(version(2, "c"), version(3, "b"), version(1, "a"));
+        assertThat(merged.lastSeen()).isEqualTo(NOW.plusSeconds(3));
+        assertThat(later.mergedWith(earlier, 2).versions()).containsExactly(version(2, "c"), version(3, "b"));
+        assertThat(merged.mergedWith(earlier, 10)).isEqualTo(merged);
+    }
+
+    @Test
+    void merging_documents_with_the_same_description_adds_no_version() {
+        GroupDocument before = GroupDocument.of("g", version(1, "a"));
+        GroupDocument later = before.with(version(3, "b"), 10);
+        assertThat(later.mergedWith(before.with(version(2, "b"), 10), 10)).isEqualTo(later);
+    }
+
+    @Test
+    void merging_a_late_document_does_not_make_an_old_version_current() {
+        GroupDocument old = GroupDocument.of("g", version(2, "b")).with(version(3, "c"), 10);
+        GroupDocument now = old.with(version(4, "d"), 10);
+        GroupDocument late = old.mergedWith(GroupDocument.of("g", version(1, "a")), 10);
+        assertThat(late.mergedWith(now, 10).versions())
+                .containsExactly(version(4, "d"), version(3, "c"), version(2, "b"), version(1, "a"));
+    }
+
+    @Test
+    void a_shortened_document_keeps_the_newest_versions() {
+        GroupDocument document = GroupDocument.of("g", version(1, "a"));
+        for (int i = 2; i <= 10; i++) {
+            document = document.with(version(i, "p" + i), 10);
+        }
+        assertThat(document.shortened().versions()).hasSize(8).startsWith(version(10, "p10"));
+        for (int i = 0; i < 10; i++) {
+            document = document.shortened();
+        }
+        assertThat(document.versions()).containsExactly(version(10, "p10"));
+    }
+
+    @Test
+    void writing_and_reading_a_document_does_not_change_it() throws Exception {
+        GroupDocument document = GroupDocument.of("../../\u0000\ud83d\ude00", version(1, ALL_KINDS))
+                .with(version(2, "b"), 10);
+        byte[] json = GroupDocumentJson.write(document);
+        assertThat(GroupDocumentJson.read(json)).contains(document);
+        assertThat(GroupDocumentJson.readSummary(json)).contains(document.summary());
+        assertThat(document.versions())
+                .extracting(DescriptionVersion::description)
+                .containsExactly(Descriptions.withProcessor("b"), ALL_KINDS);
+    }
+
+    @Test
+    void documents_use_the_field_names_of_the_kafka_protocol() {
+        String json = new String(
+                GroupDocumentJson.write(GroupDocument.of("g", version(1, ALL_KINDS))), StandardCharsets.UTF_8);
+        assertThat(json)
+                .contains("\"groupId\":\"g\"")
+                .contains("\"topologyDescription\":{\"subtopologies\":[{\"subtopologyId\":\"0\",\"nodes\":[{\"name\"")
+                .contains("\"nodeType\":1,\"sourceTopics\":[\"in\"]")
+                .contains("\"globalStores\":[{\"source\":{")
+                .contains("\"storedAt\":\"2026-01-02T03:04:06.678Z\"");
+    }
+
+    @Test
+    void the_oldest_versions_are_removed_when_a_document_becomes_too_large() {
+        GroupDocument document = GroupDocument.of("g", version(1, large('a')));
+        for (int i = 2; i <= 10; i++) {
+            document = document.with(version(i, large((char) ('a' + i))), 10).trimmed();
+        }
+        assertThat(document.versions()).hasSize(4).startsWith(version(10, large((char) ('a' + 10))));
+        assertThat(GroupDocumentJson.write(document)).hasSizeLessThan(5 << 20);
+    }
+
+    private static StreamsGroupTopologyDescription large(char name) {
+        return Descriptions.withProcessor(String.valueOf(name).repeat(500_000));
+    }
+
+    @Test
+    void the_newest_version_can_be_read_without_the_others() throws Exception {
+        GroupDocument document = GroupDocument.of("g", version(1, "a")).with(version(2, "b"), 10);
+        byte[] json = GroupDocumentJson.write(document);
+        byte[] cut = Arrays.copyOf(json, json.length - 20);
+        assertThat(GroupDocumentJson.read(new ByteArrayInputStream(cut), 1)
+                        .orElseThrow()
+                        .versions())
+                .containsExactly(version(2, "b"));
+    }
+
+    @Test
+    void a_description_that_would_use_too_much_heap_is_not_decompressed() {
+        List<Node> nodes = IntStream.range(0, 10_000)
+                .<Node>mapToObj(i -> new Sink(Integer.toString(i), Optional.empty(), Set.of()))
+                .toList();
+        PackedJson packed =
+                PackedJson.of(new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
+        assertThat(packed.bytes()).isLessThan(100_000);
+        assertThatThrownBy(() -> packed.description(1_000_000))
+                .isInstanceOf(TopologyDescriptionTooLargeException.class)
+                .hasMessageContaining("1000000 bytes of heap")
+                .hasMessageContaining("Raise -Xmx");
+    }
+
+    @Test
+    void a_description_is_accepted_exactly_if_it_can_be_unpacked() {
+        PackedJson packed = PackedJson.of(ALL_KINDS);
+        Set<Boolean> results = new HashSet<>();
+        for (int limit : IntStream.range(0, 5_000).toArray()) {
+            boolean readable = catchThrowable(() -> packed.description(limit)) == null;
+            boolean accepted = catchThrowable(() -> DescriptionJson.checkReadable(ALL_KINDS, limit)) == null;
+            assertThat(accepted).as("limit %d", limit).isEqualTo(readable);
+            results.add(accepted);
+        }
+        assertThat(results).containsExactlyInAnyOrder(true, false);
+    }
+
+    @Test
+    void a_document_in_a_newer_format_is_not_reported_as_damaged() throws Exception {
+        byte[] newer = "{\"format\":2,\"whatever\":[{}]}".getBytes(StandardCharsets.UTF_8);
+        assertThat(GroupDocumentJson.read(newer)).isEmpty();
+        assertThat(GroupDocumentJson.readSummary(newer)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "7",
+                "[]",
+                "{}",
+                "\u0000\u0000",
+                "{\"format\":1}",
+                "{\"format\":\"x\",\"versions\":[]}",
+                "{\"format\":1,\"groupId\":\"g\",\"lastSeen\":\"2026-01-01T00:00:00Z\",\"versions\":[]}",
+                "{\"format\":1,\"groupId\":\"g\",\"lastSeen\":\"yesterday\",\"versions\":[{}]}"
+            })
+    void an_invalid_document_is_reported_as_damaged(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> GroupDocumentJson.read(bytes)).isInstanceOf(DamagedDocumentException.class);
+        assertThatThrownBy(() -> GroupDocumentJson.readSummary(bytes)).isInstanceOf(DamagedDocumentException.class);
+    }
+
+    @Test
+    void a_truncated_document_is_reported_as_damaged() {
+        byte[] json = GroupDocumentJson.write(
+                GroupDocument.of("g", version(1, ALL_KINDS)).with(version(2, "b"), 10));
+        for (int length = 0; length < json.length; length++) {
+            byte[] cut = Arrays.copyOf(json, length);
+            assertThatThrownBy(() -> GroupDocumentJson.read(cut)).isInstanceOf(DamagedDocumentException.class);
+            assertThatThrownBy(() -> GroupDocumentJson.readSummary(cut)).isInstanceOf(DamagedDocumentException.class);
+        }
+    }
+
+    @Test
+    void a_modified_description_is_reported_as_damaged() throws Exception {
+        String json =
+                new String(GroupDocumentJson.write(GroupDocument.of("g", version(1, "p"))), StandardCharsets.UTF_8);
+        byte[] altered = json.replace("topic-in", "topic-ix").getBytes(StandardCharsets.UTF_8);
+        DescriptionVersion version =
+                GroupDocumentJson.read(altered).orElseThrow().current();
+        assertThatThrownBy(version::unpack).isInstanceOf(DamagedDocumentException.class);
+    }
+}

@@ -1,0 +1,314 @@
+package dev.topoxy.filters.description.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.ManualClock;
+import dev.topoxy.filters.testkit.PushedBy;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.plugin.TopologyDescriptionStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigException;
+import org.junit.jupiter.api.Test;
+
+class HistoryStoreTest {
+
+    private static final Uuid BASE = new Uuid(1, 1);
+    private static final Uuid OTHER = new Uuid(2, 2);
+    private static final long HOUR = Duration.ofHours(1).toMillis();
+
+    private final ManualClock clock = new ManualClock();
+    private final MapStore store = new MapStore(clock);
+
+    /** Stores documents in a map. Tests can change the map to simulate other proxies. */
+    private static final class MapStore extends HistoryStore {
+        private final Map<String, GroupDocument> documents = new HashMap<>();
+        private final List<CompletableFuture<Void>> puts = new ArrayList<>();
+        private boolean hold;
+        private boolean hasOmitted;
+        private CompletableFuture<Void> ready = CompletableFuture.completedFuture(null);
+        private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
+
+        private MapStore(ManualClock clock) {
+            super(
+                    new HeapShare(HeapOwner.STORE, 1 << 20),
+                    clock,
+                    Runnable::run,
+                    () -> Instant.ofEpochMilli(clock.getAsLong()));
+        }
+
+        private void sweep() {
+            expireUnseenGroups();
+        }
+
+        @Override
+        protected CompletableFuture<Void> ready() {
+            return ready;
+        }
+
+        @Override
+        protected boolean mayContain(String groupId) {
+            return hasOmitted;
+        }
+
+        @Override
+        protected CompletableFuture<Void> put(GroupDocument document) {
+            var held = new CompletableFuture<Void>();
+            puts.add(held);
+            if (!hold) {
+                held.complete(null);
+            }
+            return held.thenRun(() -> documents.put(document.groupId(), document));
+        }
+
+        @Override
+        protected CompletableFuture<Void> delete(String groupId) {
+            return deletion.thenRun(() -> documents.remove(groupId));
+        }
+
+        @Override
+        protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(documents.get(groupId)));
+        }
+    }
+
+    private CompletableFuture<Void> push(Uuid id, Uuid base, String processor) {
+        return store.setTopology(new PushedBy("m1", 0, base), "g", id, Descriptions.withProcessor(processor));
+    }
+
+    private boolean pushRequested(Uuid id) {
+        return store.requiresTopologyPush(TestClient.ALICE, "g", id);
+    }
+
+    private GroupDocument document() {
+        return store.document("g").orElseThrow();
+    }
+
+    private GroupDocument of(String group, Uuid id, String processor, Instant when) {
+        return GroupDocument.of(
+                group,
+                DescriptionVersion.pushed(
+                        new PushedBy("elsewhere", 0, id), id, Descriptions.withProcessor(processor), when));
+    }
+
+    @Test
+    void all_distinct_descriptions_are_stored_with_the_member_that_pushed_them() {
+        push(BASE, BASE, "a").join();
+        clock.advance(HOUR);
+        push(OTHER, OTHER, "b").join();
+        push(OTHER, OTHER, "b").join();
+
+        assertThat(store.groups()).containsExactly("g");
+        assertThat(document().versions()).extracting(DescriptionVersion::id).containsExactly(OTHER, BASE);
+        DescriptionVersion newest = document().current();
+        assertThat(newest.memberId()).isEqualTo("m1");
+        assertThat(newest.clientId()).isEqualTo("app-1");
+        assertThat(newest.principal()).isEqualTo("User:alice");
+        assertThat(newest.storedAt()).isEqualTo(Instant.ofEpochMilli(clock.getAsLong()));
+        assertThat(store.getTopology(TestClient.ALICE, "g", BASE)).isCompletedWithValue(null);
+    }
+
+    @Test
+    void the_number_of_stored_versions_is_limited() {
+        store.configure(Map.of(HistoryStore.HISTORY, "2"));
+        for (int i = 1; i <= 5; i++) {
+            push(new Uuid(i, i), new Uuid(i, i), "p" + i).join();
+        }
+        assertThat(document().versions()).hasSize(2);
+        store.close();
+        assertThatThrownBy(() -> store.configure(Map.of(HistoryStore.HISTORY, "0")))
+                .isInstanceOf(ConfigException.class);
+    }
+
+    @Test
+    void the_newest_id_of_a_topology_is_kept_in_memory() {
+        Uuid own = new Uuid(9, 9);
+        push(BASE, BASE, "a").join();
+        assertThat(store.newestId("g", BASE)).isEqualTo(BASE);
+        push(own, BASE, "b").join();
+        assertThat(store.newestId("g", BASE)).isEqualTo(own);
+        assertThat(store.newestId("g", OTHER)).isEqualTo(OTHER);
+        assertThat(store.newestId("unknown", BASE)).isEqualTo(BASE);
+    }
+
+    /** The new group may have the same topology id. */
+    @Test
+    void a_push_is_requested_from_a_group_that_returns_while_its_descriptions_are_deleted() {
+        push(BASE, BASE, "a").join();
+        store.deletion = new CompletableFuture<>();
+        CompletableFuture<Void> deleted = store.deleteTopology(TestClient.ALICE, "g");
+        store.onHeartbeat("g");
+        store.deletion.complete(null);
+
+        assertThat(deleted).isCompleted();
+        assertThat(pushRequested(BASE)).isTrue();
+    }
+
+    /** Every join of a new group causes a deletion until the store has been read. */
+    @Test
+    void deletions_cannot_exhaust_the_memory_while_the_store_is_being_read() {
+        store.ready = new CompletableFuture<>();
+        List<CompletableFuture<Void>> deletions = new ArrayList<>();
+        for (int i = 0; i < 1_000; i++) {
+            deletions.add(store.deleteTopology(TestClient.ALICE, "x".repeat(10_000) + i));
+        }
+        assertThat(deletions)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSizeBetween(900, 999);
+
+        store.ready.complete(null);
+        assertThat(deletions).allMatch(CompletableFuture::isDone);
+        assertThat(store.deleteTopology(TestClient.ALICE, "g")).isCompleted();
+    }
+
+    @Test
+    void concurrent_pushes_of_a_group_are_all_stored() {
+        store.hold = true;
+        CompletableFuture<Void> first = push(BASE, BASE, "a");
+        CompletableFuture<Void> second = push(OTHER, OTHER, "b");
+        assertThat(store.puts).hasSize(1);
+        store.puts.get(0).complete(null);
+        assertThat(first).isCompleted();
+        store.puts.get(1).complete(null);
+        assertThat(second).isCompleted();
+        assertThat(document().versions()).hasSize(2);
+    }
+
+    @Test
+    void a_failed_write_does_not_affect_stored_versions() {
+        push(BASE, BASE, "a").join();
+        store.hold = true;
+        CompletableFuture<Void> failing = push(OTHER, OTHER, "b");
+        store.puts.get(1).completeExceptionally(new IllegalStateException("disk full"));
+        assertThat(failing).isCompletedExceptionally();
+        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
+    }
+
+    @Test
+    void a_description_above_the_limit_is_rejected_and_the_history_is_kept() {
+        store.configure(Map.of(TopologyDescriptionStore.MAX_BYTES, "200"));
+        push(BASE, BASE, "a").join();
+        push(BASE, BASE, "b").join();
+        assertThat(pushRequested(OTHER)).isTrue();
+
+        assertThat(push(OTHER, OTHER, "x".repeat(200))).isCompletedExceptionally();
+
+        assertThat(document().versions()).hasSize(2);
+        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("b"));
+        store.close();
+    }
+
+    @Test
+    void a_description_stored_by_another_proxy_is_returned_without_a_push() {
+        GroupDocument elsewhere = of("g", BASE, "a", Instant.ofEpochMilli(clock.getAsLong()));
+        store.documents.put("g", elsewhere);
+        store.register(elsewhere.summary());
+        assertThat(pushRequested(BASE)).isFalse();
+        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
+
+        store.documents.remove("g");
+        store.unregister("g");
+        assertThat(pushRequested(BASE)).isTrue();
+    }
+
+    @Test
+    void a_push_is_requested_if_the_stored_document_is_unreadable() {
+        push(BASE, BASE, "a").join();
+        assertThat(pushRequested(BASE)).isFalse();
+        store.documents.remove("g");
+        assertThat(store.getTopology(TestClient.ALICE, "g", BASE)).isCompletedWithValue(null);
+        assertThat(pushRequested(BASE)).isTrue();
+        push(BASE, BASE, "b").join();
+        assertThat(document().versions()).hasSize(1);
+    }
+
+    @Test
+    void a_push_replaces_an_unreadable_document() {
+        push(BASE, BASE, "a").join();
+        store.documents.remove("g");
+        push(OTHER, OTHER, "b").join();
+        assertThat(document().current().id()).isEqualTo(OTHER);
+    }
+
+    @Test
+    void the_history_of_an_inactive_group_expires() {
+        push(BASE, BASE, "a").join();
+        clock.advance(6 * 24 * HOUR);
+        assertThat(pushRequested(BASE)).isFalse();
+        clock.advance(2 * 24 * HOUR);
+        store.sweep();
+        assertThat(store.documents).containsKey("g");
+        clock.advance(8 * 24 * HOUR);
+        store.sweep();
+        assertThat(store.documents).isEmpty();
+        assertThat(store.groups()).isEmpty();
+    }
+
+    @Test
+    void heartbeats_of_older_clients_prevent_the_history_from_expiring() {
+        push(BASE, BASE, "a").join();
+        for (int day = 0; day < 30; day++) {
+            clock.advance(24 * HOUR);
+            store.onHeartbeat("g");
+            store.sweep();
+        }
+        assertThat(store.documents).containsKey("g");
+    }
+
+    @Test
+    void the_document_of_an_active_group_is_updated_once_a_day() {
+        push(BASE, BASE, "a").join();
+        int puts = store.puts.size();
+        for (int hour = 0; hour < 72; hour++) {
+            clock.advance(HOUR);
+            pushRequested(BASE);
+            store.sweep();
+        }
+        assertThat(store.puts.size() - puts).isEqualTo(3);
+        assertThat(Objects.requireNonNull(store.documents.get("g")).lastSeen())
+                .isAfter(Instant.ofEpochMilli(clock.getAsLong() - 22 * HOUR));
+    }
+
+    @Test
+    void expiry_depends_on_the_last_heartbeat_at_any_proxy() {
+        GroupDocument old = of("old", BASE, "a", Instant.ofEpochMilli(clock.getAsLong() - 8 * 24 * HOUR));
+        GroupDocument young = of("young", BASE, "a", Instant.ofEpochMilli(clock.getAsLong() - 6 * 24 * HOUR));
+        for (GroupDocument document : List.of(old, young)) {
+            store.documents.put(document.groupId(), document);
+            store.register(document.summary());
+        }
+        store.sweep();
+        assertThat(store.documents).containsOnlyKeys("young");
+
+        clock.advance(2 * 24 * HOUR);
+        GroupDocument seen = young.seen(Instant.ofEpochMilli(clock.getAsLong()));
+        store.documents.put("young", seen);
+        store.register(seen.summary());
+        clock.advance(6 * 24 * HOUR);
+        store.sweep();
+        assertThat(store.documents).containsOnlyKeys("young");
+    }
+
+    /** The members of the group may use another proxy. */
+    @Test
+    void a_group_for_which_there_is_no_memory_does_not_expire() {
+        store.hasOmitted = true;
+        store.documents.put("g", of("g", BASE, "a", Instant.ofEpochMilli(clock.getAsLong())));
+        assertThat(pushRequested(BASE)).isFalse();
+        clock.advance(8 * 24 * HOUR);
+        store.sweep();
+        assertThat(store.documents).containsKey("g");
+    }
+}

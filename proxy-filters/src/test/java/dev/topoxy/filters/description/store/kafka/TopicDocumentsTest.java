@@ -1,0 +1,267 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupDocumentJson;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.description.store.StoreMemory;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.junit.jupiter.api.Test;
+
+class TopicDocumentsTest {
+
+    private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+
+    private final List<String> incomplete = new ArrayList<>();
+    private final List<String> forgotten = new ArrayList<>();
+    private final Map<Long, byte[]> topic = new HashMap<>();
+    private int maxGroups = Integer.MAX_VALUE;
+    private boolean upToDate;
+    private HeapShare share = new HeapShare(HeapOwner.STORE, 1 << 20);
+    private TopicDocuments held = documents();
+
+    private TopicDocuments documents() {
+        return new TopicDocuments("t", 10, new StoreMemory(share), this::lookUp, new TopicDocuments.Store() {
+            @Override
+            public boolean register(GroupSummary summary) {
+                return maxGroups-- > 0;
+            }
+
+            @Override
+            public void unregister(String groupId) {
+                forgotten.add(groupId);
+            }
+
+            @Override
+            public void updateLastSeen(String groupId, Instant seen) {}
+
+            @Override
+            public void writeLater(String groupId) {
+                incomplete.add(groupId);
+            }
+
+            @Override
+            public boolean isUpToDate() {
+                return upToDate;
+            }
+        });
+    }
+
+    private Optional<byte[]> lookUp(int partition, long offset) {
+        return Optional.ofNullable(topic.get(offset));
+    }
+
+    /** Simulates a proxy that has no heap left for copies of documents. */
+    private void withoutMemory() {
+        share = new HeapShare(HeapOwner.STORE, 0);
+        held = documents();
+    }
+
+    private static DescriptionVersion version(int number, String processor) {
+        Uuid id = new Uuid(number, number);
+        return new DescriptionVersion(
+                id,
+                id,
+                0,
+                NOW.plusSeconds(number),
+                "m",
+                "c",
+                "User:a",
+                DescriptionDigest.of(Descriptions.withProcessor(processor)),
+                PackedJson.of(Descriptions.withProcessor(processor)));
+    }
+
+    private static GroupDocument document(DescriptionVersion... newestFirst) {
+        return new GroupDocument("g", NOW, List.of(newestFirst));
+    }
+
+    private void read(long offset, OptionalLong after, GroupDocument document) {
+        byte[] json = GroupDocumentJson.write(document);
+        topic.put(offset, json);
+        held.read(new TopicRecord("topology:" + document.groupId(), Optional.of(json), 0, offset, 0, after));
+    }
+
+    private void read(long offset, long after, GroupDocument document) {
+        read(offset, OptionalLong.of(after), document);
+    }
+
+    private void assertHistory(String... processors) {
+        assertThat(held.document("g", 10).orElseThrow().versions())
+                .extracting(DescriptionVersion::description)
+                .containsExactly(Stream.of(processors)
+                        .map(Descriptions::withProcessor)
+                        .toArray(StreamsGroupTopologyDescription[]::new));
+    }
+
+    @Test
+    void a_concurrent_rejection_is_kept_and_does_not_undo_a_new_version() {
+        List<RejectedVersion> rejected = List.of(new RejectedVersion(version(3, "x"), "It loses state."));
+        GroupDocument rejecting = new GroupDocument("g", NOW, List.of(version(1, "a")), rejected);
+        GroupDocument replacing = document(version(2, "b"), version(1, "a"));
+        for (List<GroupDocument> order : List.of(List.of(rejecting, replacing), List.of(replacing, rejecting))) {
+            held = documents();
+            read(0, -1, document(version(1, "a")));
+            read(1, 0, order.get(0));
+            read(2, 0, order.get(1));
+            assertHistory("b", "a");
+            assertThat(held.document("g", 10).orElseThrow().rejected()).isEqualTo(rejected);
+        }
+    }
+
+    @Test
+    void concurrent_versions_are_merged_and_written_again() {
+        read(0, -1, document(version(1, "a")));
+        read(1, 0, document(version(2, "b"), version(1, "a")));
+        read(2, 0, document(version(3, "c"), version(1, "a")));
+
+        assertHistory("c", "b", "a");
+        assertThat(incomplete).containsExactly("g");
+        TopicDocument merged = held.find("g").orElseThrow();
+        assertThat(merged.complete()).isFalse();
+
+        GroupDocument whole = held.document("g", 10).orElseThrow();
+        read(3, merged.after(whole), whole);
+        assertThat(held.find("g").orElseThrow().complete()).isTrue();
+        assertHistory("c", "b", "a");
+        assertThat(incomplete).hasSize(1);
+    }
+
+    @Test
+    void concurrent_first_versions_are_merged() {
+        read(0, -1, document(version(1, "a")));
+        read(1, -1, document(version(2, "b")));
+        assertHistory("b", "a");
+    }
+
+    @Test
+    void a_writer_that_has_read_the_previous_version_can_remove_it() {
+        read(0, -1, document(version(1, "a")));
+        read(1, 0, document(version(2, "b")));
+        assertHistory("b");
+        assertThat(incomplete).isEmpty();
+    }
+
+    @Test
+    void concurrent_writes_of_the_same_description_are_not_merged() {
+        read(0, -1, document(version(1, "a")));
+        read(1, -1, document(version(2, "a")));
+        assertHistory("a");
+        assertThat(incomplete).isEmpty();
+    }
+
+    @Test
+    void records_without_the_offset_of_the_previous_version_are_not_merged() {
+        read(0, -1, document(version(1, "a")));
+        read(1, OptionalLong.empty(), document(version(2, "b")));
+        assertHistory("b");
+    }
+
+    @Test
+    void a_document_based_on_an_older_version_does_not_refer_to_the_newer_one() {
+        read(0, -1, document(version(1, "a")));
+        read(1, 0, document(version(2, "b"), version(1, "a")));
+        TopicDocument now = held.find("g").orElseThrow();
+        assertThat(now.after(document(version(3, "c"), version(2, "b"), version(1, "a"))))
+                .isEqualTo(1);
+        assertThat(now.after(document(version(3, "c"), version(1, "a")))).isEqualTo(TopicDocument.AFTER_NONE);
+    }
+
+    @Test
+    void documents_that_exceed_the_memory_are_read_from_the_topic() {
+        withoutMemory();
+        read(0, -1, document(version(1, "a")));
+        read(1, 0, document(version(2, "b"), version(1, "a")));
+        assertHistory("b", "a");
+        assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void a_group_remains_known_when_its_record_was_just_compacted() {
+        withoutMemory();
+        read(0, -1, document(version(1, "a")));
+        topic.clear();
+        assertThatThrownBy(() -> held.document("g", 10)).isInstanceOf(RetriableException.class);
+        assertThat(held.find("g")).isPresent();
+    }
+
+    @Test
+    void a_group_is_forgotten_when_the_topic_has_deleted_its_record() {
+        withoutMemory();
+        read(0, -1, document(version(1, "a")));
+        topic.clear();
+        upToDate = true;
+        assertThat(held.document("g", 10)).isEmpty();
+        assertThat(held.find("g")).isEmpty();
+    }
+
+    @Test
+    void an_old_deletion_does_not_remove_a_recreated_group_when_the_topic_is_read_again() {
+        read(7, -1, document(version(1, "a")));
+        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 3, 0, OptionalLong.empty()));
+        assertHistory("a");
+    }
+
+    @Test
+    void groups_that_exceeded_the_memory_are_loaded_when_the_topic_is_read_again() {
+        maxGroups = 0;
+        read(0, -1, document(version(1, "a")));
+        assertThat(held.find("g")).isEmpty();
+        held.readAll();
+        assertThat(held.isOmitted("g")).isTrue();
+        assertThat(held.isOmitted("other")).isFalse();
+        assertThat(held.shouldReread()).isTrue();
+
+        maxGroups = 1;
+        held.readAgain(record(0));
+        held.readAll();
+        assertThat(held.isOmitted("g")).isFalse();
+        assertThat(held.shouldReread()).isFalse();
+        assertHistory("a");
+    }
+
+    @Test
+    void deleted_groups_are_not_loaded_when_the_topic_is_read_again() {
+        maxGroups = 0;
+        read(0, -1, document(version(1, "a")));
+        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 1, 0, OptionalLong.empty()));
+        assertThat(held.isOmitted("g")).isFalse();
+
+        maxGroups = 1;
+        held.readAgain(record(0));
+        assertThat(held.find("g")).isEmpty();
+    }
+
+    private TopicRecord record(long offset) {
+        return new TopicRecord("topology:g", lookUp(0, offset), 0, offset, 0, OptionalLong.of(-1));
+    }
+
+    @Test
+    void a_recreated_topic_is_read_from_its_first_offset() {
+        read(0, -1, document(version(1, "a")));
+        read(9, 0, document(version(2, "b"), version(1, "a")));
+        held.startOver();
+        assertThat(held.find("g")).isEmpty();
+        assertThat(forgotten).containsExactly("g");
+        read(0, -1, document(version(3, "c")));
+        assertHistory("c");
+    }
+}

@@ -1,0 +1,38 @@
+package dev.topoxy.filters.testkit;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.LoggerFactory;
+
+/** Captures warnings and errors that a class logs until it is closed. */
+public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final Logger logger;
+
+    public LogLines(Class<?> source) {
+        logger = (Logger) LoggerFactory.getLogger(source);
+        start();
+        logger.addAppender(this);
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+            lines.add(event.getFormattedMessage());
+        }
+    }
+
+    public List<String> warnings() {
+        return lines;
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(this);
+    }
+}

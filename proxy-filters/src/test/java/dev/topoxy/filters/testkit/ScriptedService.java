@@ -1,0 +1,88 @@
+package dev.topoxy.filters.testkit;
+
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/** A plugin that requests a push for every topology that it has not stored. Tests can override its behaviour. */
+public final class ScriptedService implements TopologyDescriptionService {
+
+    public final Map<TopologyVersion, StreamsGroupTopologyDescription> stored = new HashMap<>();
+    public final List<TopologyVersion> pushChecks = new ArrayList<>();
+    public final List<String> seen = new ArrayList<>();
+    public final List<String> deleted = new ArrayList<>();
+
+    public Function<TopologyVersion, Boolean> requiresPush = topology -> !stored.containsKey(topology);
+    public Function<TopologyVersion, CompletableFuture<Void>> set = topology -> CompletableFuture.completedFuture(null);
+    public Function<TopologyVersion, CompletableFuture<Optional<StreamsGroupTopologyDescription>>> get =
+            topology -> CompletableFuture.completedFuture(Optional.ofNullable(stored.get(topology)));
+    public Function<String, CompletableFuture<Void>> delete = group -> CompletableFuture.completedFuture(null);
+    public Optional<TopologyHistory> history = Optional.empty();
+    public boolean closed;
+
+    @Override
+    public void groupSeen(String groupId) {
+        seen.add(groupId);
+    }
+
+    @Override
+    public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
+        pushChecks.add(topology);
+        return requiresPush.apply(topology);
+    }
+
+    @Override
+    public CompletableFuture<Void> setTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return set.apply(topology).thenAccept(done -> stored.put(topology, description));
+    }
+
+    @Override
+    public boolean canRefresh() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return setTopology(context, topology, description);
+    }
+
+    @Override
+    public Optional<TopologyHistory> history() {
+        return history;
+    }
+
+    @Override
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return get.apply(topology);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        deleted.add(groupId);
+        return delete.apply(groupId)
+                .thenRun(() ->
+                        stored.keySet().removeIf(topology -> topology.groupId().equals(groupId)));
+    }
+
+    @Override
+    public boolean remembers(String groupId) {
+        return stored.keySet().stream().anyMatch(topology -> topology.groupId().equals(groupId));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

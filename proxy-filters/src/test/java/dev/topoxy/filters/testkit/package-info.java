@@ -1,0 +1,5 @@
+/** Shared test support for the filters. */
+@NullMarked
+package dev.topoxy.filters.testkit;
+
+import org.jspecify.annotations.NullMarked;
