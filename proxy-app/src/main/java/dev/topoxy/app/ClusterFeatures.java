@@ -11,9 +11,9 @@ import dev.topoxy.app.metrics.TelemetryMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -44,7 +44,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final RelayListener relayListener;
     private final Optional<TopologyDescriptionFilters> topologies;
     private final Optional<TelemetryFilters> telemetry;
-    private final FilterFactory filters;
+    private final Feature filters;
     private final Fleet fleet;
     private final Optional<Applications> applications;
     private final List<MetricSource> metrics = new ArrayList<>();
@@ -135,9 +135,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         return created;
     }
 
-    private FilterFactory combineFilters() {
+    private Feature combineFilters() {
         if (telemetry.isEmpty()) {
-            return topologies.isPresent() ? topologies.get() : FilterFactory.NONE;
+            return topologies.isPresent() ? topologies.get() : Feature.NONE;
         }
         TelemetryFilters collecting = telemetry.get();
         return topologies
@@ -178,7 +178,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     }
 
     /** Returns the factory for the filters of each connection. */
-    FilterFactory filters() {
+    Feature filters() {
         return filters;
     }
 

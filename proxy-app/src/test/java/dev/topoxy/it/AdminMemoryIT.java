@@ -3,8 +3,8 @@ package dev.topoxy.it;
 import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;

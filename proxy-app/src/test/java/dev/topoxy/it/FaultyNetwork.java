@@ -9,7 +9,7 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ListenSettings;
@@ -95,7 +95,7 @@ final class FaultyNetwork implements AutoCloseable {
                 ListenSettings.plain(listen, access),
                 UpstreamSettings.plain(servers),
                 0,
-                FilterFactory.NONE,
+                Feature.NONE,
                 RelayListener.NONE);
     }
 

@@ -2,7 +2,7 @@ package dev.topoxy.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
+import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.hostile.Attack;
 import dev.topoxy.hostile.AttackerProcess;
 import dev.topoxy.hostile.Attacks;

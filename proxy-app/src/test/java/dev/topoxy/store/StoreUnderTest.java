@@ -1,8 +1,8 @@
 package dev.topoxy.store;
 
 import dev.topoxy.core.identity.RequestContext;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;

@@ -5,8 +5,8 @@ import static dev.topoxy.testkit.RawReporter.encode;
 import static dev.topoxy.testkit.RawReporter.metric;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.DropReason;
 import dev.topoxy.testkit.KafkaBroker;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.limit.HeapReservation;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -3,7 +3,7 @@ package dev.topoxy.app.admin;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.DiffDiagram;
 import dev.topoxy.app.json.Json;
-import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;

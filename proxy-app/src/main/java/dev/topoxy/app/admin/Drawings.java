@@ -4,10 +4,10 @@ import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Drawing;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.app.text.TextOutput;
-import dev.topoxy.core.memory.HeapCache;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapCache;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShare;
 import java.util.Optional;
 import java.util.function.Supplier;
 

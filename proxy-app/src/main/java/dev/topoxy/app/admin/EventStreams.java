@@ -1,8 +1,8 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.admin.AdminConnections.Connection;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShare;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,8 +2,8 @@ package dev.topoxy.app.admin;
 
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DecodeBudget.Reservation;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.NotAvailableException;
 import org.jspecify.annotations.Nullable;
 

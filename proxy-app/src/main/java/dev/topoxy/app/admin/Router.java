@@ -1,9 +1,9 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.drawing.TooLargeToDrawException;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShareFullException;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShareFullException;
 import dev.topoxy.filters.application.NotAvailableException;
 import java.time.Duration;
 import java.util.ArrayList;

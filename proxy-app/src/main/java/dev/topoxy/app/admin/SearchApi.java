@@ -1,7 +1,7 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.app.json.Json;
-import dev.topoxy.core.memory.HeapReservation;
+import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.filters.application.Group;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummary;

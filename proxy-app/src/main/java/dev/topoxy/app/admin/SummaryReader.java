@@ -1,6 +1,6 @@
 package dev.topoxy.app.admin;
 
-import dev.topoxy.core.memory.HeapShareFullException;
+import dev.topoxy.core.limit.HeapShareFullException;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.NotAvailableException;
 import dev.topoxy.filters.application.TopologySummary;

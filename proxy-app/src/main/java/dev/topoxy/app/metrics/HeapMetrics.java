@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.core.memory.HeapShare;
 
 /** Reports the heap share of each owner and its usage, and whether clients are throttled. */
 public final class HeapMetrics implements MetricSource {

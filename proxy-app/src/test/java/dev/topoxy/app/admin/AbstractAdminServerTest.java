@@ -3,7 +3,7 @@ package dev.topoxy.app.admin;
 import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,8 +1,8 @@
 package dev.topoxy.app.admin;
 
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package dev.topoxy.core.limit;
 
-import dev.topoxy.core.memory.HeapShare;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -2,8 +2,6 @@ package dev.topoxy.core.limit;
 
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.function.LongSupplier;

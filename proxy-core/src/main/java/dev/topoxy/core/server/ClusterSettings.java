@@ -1,7 +1,7 @@
 package dev.topoxy.core.server;
 
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 
 /**
  * Settings of one cluster and its listeners.
@@ -16,7 +16,7 @@ public record ClusterSettings(
         ListenSettings listen,
         UpstreamSettings upstream,
         int maxConnections,
-        FilterFactory filters,
+        Feature filters,
         RelayListener listener) {
 
     /** Returns whether the settings differ only in the connection limit, so that existing connections can continue. */

@@ -3,7 +3,7 @@ package dev.topoxy.core.session;
 import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.AggregationBudget;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.limit.DirectMemory;
@@ -25,7 +25,7 @@ import java.time.Duration;
 public record SessionSettings(
         String clusterName,
         AddressBook addresses,
-        FilterFactory filters,
+        Feature filters,
         ClientLimits limits,
         Duration firstRequestTimeout,
         DirectMemory directMemory,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ProxyServer;
 import dev.topoxy.core.server.UpstreamSettings;
@@ -83,7 +83,7 @@ class SlowLoginTest {
     }
 
     private ClusterSettings cluster(String name, List<Integer> ports, Secret password) {
-        ClusterSettings plain = TestProxy.cluster(name, List.of(broker.address()), ports, FilterFactory.NONE);
+        ClusterSettings plain = TestProxy.cluster(name, List.of(broker.address()), ports, Feature.NONE);
         return new ClusterSettings(
                 name,
                 plain.listen(),

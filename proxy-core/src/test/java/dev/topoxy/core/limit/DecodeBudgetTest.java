@@ -2,8 +2,6 @@ package dev.topoxy.core.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.support.AllocationMeter;
 import dev.topoxy.core.support.RandomMessage;
 import dev.topoxy.core.wire.MalformedFrameException;

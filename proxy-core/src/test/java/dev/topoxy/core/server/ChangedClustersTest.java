@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
@@ -70,7 +70,7 @@ class ChangedClustersTest {
 
     private ClusterSettings cluster(String name, ScriptedBroker broker, int firstPort) {
         return TestProxy.cluster(
-                name, List.of(broker.address()), ports.subList(firstPort, firstPort + 2), FilterFactory.NONE);
+                name, List.of(broker.address()), ports.subList(firstPort, firstPort + 2), Feature.NONE);
     }
 
     private ProxyServer start(ClusterSettings... clusters) throws IOException {
@@ -185,7 +185,7 @@ class ChangedClustersTest {
                         new BrokerAddressing.AtPorts(new NodePorts.Explicit(nodes), "127.0.0.1", 0)),
                 one.upstream(),
                 0,
-                FilterFactory.NONE,
+                Feature.NONE,
                 one.listener());
         try (ProxyServer proxy = start(both)) {
             for (String host : List.of("0.0.0.0", "127.0.0.1")) {

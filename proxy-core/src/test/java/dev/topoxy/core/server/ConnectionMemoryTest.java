@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.ConnectionMemory;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.Request;
 import dev.topoxy.core.support.ScriptedBroker;

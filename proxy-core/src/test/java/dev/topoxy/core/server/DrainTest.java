@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
@@ -264,7 +264,7 @@ class DrainTest {
     @Test
     void a_client_that_waits_for_a_broker_connection_is_closed() throws Exception {
         try (FullBacklog broker = FullBacklog.open();
-                TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE);
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), Feature.NONE);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1));
             await().until(() -> proxy.server().sessionCount() == 1);

@@ -9,7 +9,7 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.session.Session;
 import dev.topoxy.core.support.BrokerResponses;
 import dev.topoxy.core.support.Frames;
@@ -50,7 +50,7 @@ class ProxyServerTest {
                                 new HostPort("127.0.0.1", dead),
                                 new HostPort("no-such-host.invalid", 9092),
                                 broker.address()),
-                        FilterFactory.NONE)) {
+                        Feature.NONE)) {
             for (int i = 0; i < 4; i++) {
                 try (Wire client = proxy.connect()) {
                     assertServes(client, i);
@@ -65,7 +65,7 @@ class ProxyServerTest {
         try (LogCapture log = LogCapture.of(Session.class);
                 TestProxy proxy = TestProxy.of(
                         List.of(new HostPort("127.0.0.1", dead.get(0)), new HostPort("127.0.0.1", dead.get(1))),
-                        FilterFactory.NONE);
+                        Feature.NONE);
                 Wire client = proxy.connect()) {
             client.send(Frames.opaqueRequest(API, 0, 1, 1));
             assertThat(client.ended()).isTrue();
@@ -81,7 +81,7 @@ class ProxyServerTest {
     @Test
     void clients_that_disconnect_during_a_broker_connect_leave_no_connections() throws Exception {
         try (FullBacklog broker = FullBacklog.open();
-                TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE)) {
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), Feature.NONE)) {
             for (int i = 0; i < 20; i++) {
                 Wire client = proxy.connect().send(Frames.opaqueRequest(API, 0, i, 1));
                 if (i % 2 == 0) {
@@ -230,7 +230,7 @@ class ProxyServerTest {
                                     "c",
                                     List.of(new HostPort("127.0.0.1", 1)),
                                     List.of(ports.get(0), TestProxy.freePorts(1).get(0)),
-                                    FilterFactory.NONE)),
+                                    Feature.NONE)),
                             new TlsReloader()))
                     .isInstanceOf(BindFailedException.class)
                     .hasMessageContaining("cluster c: cannot listen on 127.0.0.1:" + taken.getLocalPort())
@@ -247,8 +247,8 @@ class ProxyServerTest {
             try (ProxyServer server = ProxyServer.start(
                             TestProxy.settings(),
                             List.of(
-                                    TestProxy.cluster("one", List.of(one.address()), first, FilterFactory.NONE),
-                                    TestProxy.cluster("two", List.of(two.address()), second, FilterFactory.NONE)),
+                                    TestProxy.cluster("one", List.of(one.address()), first, Feature.NONE),
+                                    TestProxy.cluster("two", List.of(two.address()), second, Feature.NONE)),
                             new TlsReloader());
                     Wire toOne = Wire.to(first.get(0));
                     Wire toTwo = Wire.to(second.get(0))) {
@@ -272,7 +272,7 @@ class ProxyServerTest {
                         new BrokerAddressing.AtPorts(new NodePorts.Automatic(elsewhere.port()), elsewhere.host(), 0)),
                 UpstreamSettings.plain(List.of(new HostPort("127.0.0.1", 1))),
                 0,
-                FilterFactory.NONE,
+                Feature.NONE,
                 RelayListener.NONE);
         try (LogCapture log = LogCapture.of(ClusterProxy.class);
                 TlsReloader reloader = new TlsReloader()) {

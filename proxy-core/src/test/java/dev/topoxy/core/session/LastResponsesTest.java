@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.event.Side;
-import dev.topoxy.core.filter.FilterFactory;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.MemoryPeak;
@@ -110,7 +110,7 @@ class LastResponsesTest {
                     c.reset();
                     responder.join();
                 });
-                TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE, received);
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), Feature.NONE, received);
                 Wire client = proxy.connect()) {
             sendAll(client);
             received.clientFull.await();
@@ -124,7 +124,7 @@ class LastResponsesTest {
     @Test
     void a_slow_client_receives_all_responses_sent_before_the_shutdown_deadline() throws Exception {
         try (ScriptedBroker broker = ScriptedBroker.withScript(LastResponsesTest::respond);
-                TestProxy proxy = TestProxy.of(List.of(broker.address()), FilterFactory.NONE, received);
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), Feature.NONE, received);
                 Wire client = proxy.connect()) {
             sendAll(client);
             received.clientFull.await();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.LogCapture;
 import dev.topoxy.core.support.ScriptedBroker;

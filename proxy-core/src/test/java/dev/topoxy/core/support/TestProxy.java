@@ -4,8 +4,8 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.handshake.ProxyProtocolPolicy;
 import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.ClusterSettings;
@@ -64,11 +64,11 @@ public final class TestProxy implements AutoCloseable {
         return of(List.of(broker.address()), connection -> List.of(filters));
     }
 
-    public static TestProxy of(List<HostPort> bootstrapServers, FilterFactory filters) throws IOException {
+    public static TestProxy of(List<HostPort> bootstrapServers, Feature filters) throws IOException {
         return of(bootstrapServers, filters, RelayListener.NONE);
     }
 
-    public static TestProxy of(List<HostPort> bootstrapServers, FilterFactory filters, RelayListener listener)
+    public static TestProxy of(List<HostPort> bootstrapServers, Feature filters, RelayListener listener)
             throws IOException {
         List<Integer> ports = freePorts(4);
         return start(settings(), cluster(nextName(), bootstrapServers, ports, filters, listener), ports);
@@ -144,7 +144,7 @@ public final class TestProxy implements AutoCloseable {
         List<Integer> ports = freePorts(4);
         return start(
                 settings(Duration.ofMinutes(1), LIMITS, count),
-                cluster(nextName(), List.of(broker.address()), ports, FilterFactory.NONE),
+                cluster(nextName(), List.of(broker.address()), ports, Feature.NONE),
                 ports);
     }
 
@@ -164,7 +164,7 @@ public final class TestProxy implements AutoCloseable {
 
     /** Returns settings of a cluster. The first port is for the bootstrap listener and the others are for the nodes. */
     public static ClusterSettings cluster(
-            String name, List<HostPort> bootstrapServers, List<Integer> ports, FilterFactory filters) {
+            String name, List<HostPort> bootstrapServers, List<Integer> ports, Feature filters) {
         return cluster(name, bootstrapServers, ports, filters, RelayListener.NONE);
     }
 
@@ -172,7 +172,7 @@ public final class TestProxy implements AutoCloseable {
             String name,
             List<HostPort> bootstrapServers,
             List<Integer> ports,
-            FilterFactory filters,
+            Feature filters,
             RelayListener listener) {
         SortedMap<Integer, Integer> nodes = new TreeMap<>();
         for (int i = 1; i < ports.size(); i++) {

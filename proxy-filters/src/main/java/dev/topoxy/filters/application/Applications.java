@@ -1,9 +1,9 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Problem.Kind;
 import dev.topoxy.filters.application.Problem.Severity;
 import dev.topoxy.filters.fleet.Fleet;
@@ -48,7 +48,7 @@ public final class Applications {
     private final Fleet fleet;
     private final LiveMetrics metrics;
     private final InstantSource clock;
-    private final EvictingMap<String, ProblemHistory> problems;
+    private final BoundedMap<String, ProblemHistory> problems;
 
     /** How an application is doing, most urgent first. */
     public enum Status {
@@ -75,7 +75,7 @@ public final class Applications {
         this.fleet = fleet;
         this.metrics = metrics;
         this.clock = clock;
-        this.problems = new EvictingMap<>(
+        this.problems = new BoundedMap<>(
                 HeapShare.of(HeapOwner.GROUPS), (name, history) -> history.bytes(), EXPIRY, System::nanoTime);
     }
 

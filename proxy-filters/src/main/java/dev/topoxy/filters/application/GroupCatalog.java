@@ -1,9 +1,9 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShareFullException;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShareFullException;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.DescriptionVersion;

@@ -1,10 +1,10 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapShareFullException;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapShareFullException;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.application.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.memory.HeapCache;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapCache;
+import dev.topoxy.core.limit.HeapShare;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Instance;
 import java.nio.ByteBuffer;
 import java.time.Duration;

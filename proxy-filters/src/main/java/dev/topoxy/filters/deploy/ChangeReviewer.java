@@ -1,9 +1,9 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.deploy.VersionComparison.Running;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;

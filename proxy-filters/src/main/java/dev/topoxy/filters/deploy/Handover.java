@@ -1,7 +1,7 @@
 package dev.topoxy.filters.deploy;
 
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.core.memory.HeapSize;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

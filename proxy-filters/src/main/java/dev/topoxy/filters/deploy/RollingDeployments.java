@@ -1,10 +1,10 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.DecodeBudget;
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Instance;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -39,7 +39,7 @@ public final class RollingDeployments {
     private static final int OFFSETS_SHARE_DIVISOR = 8;
 
     private volatile TopologyChangeSettings settings;
-    private final EvictingMap<String, WaitingRoom> groups;
+    private final BoundedMap<String, WaitingRoom> groups;
     private final long maxJoinBytes;
     private final long maxOffsetsBytes;
     private final LongSupplier nanoTime;
@@ -58,8 +58,7 @@ public final class RollingDeployments {
     public RollingDeployments(
             TopologyChangeSettings settings, HeapShare share, LongSupplier nanoTime, InstantSource clock) {
         this.settings = settings;
-        this.groups =
-                new EvictingMap<>(share, (groupId, room) -> HeapSize.of(groupId) + room.bytes(), EXPIRY, nanoTime);
+        this.groups = new BoundedMap<>(share, (groupId, room) -> HeapSize.of(groupId) + room.bytes(), EXPIRY, nanoTime);
         this.maxJoinBytes = share.capacity() / JOIN_SHARE_DIVISOR;
         this.maxOffsetsBytes = share.capacity() / OFFSETS_SHARE_DIVISOR;
         this.nanoTime = nanoTime;

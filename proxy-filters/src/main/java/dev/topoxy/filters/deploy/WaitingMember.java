@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;

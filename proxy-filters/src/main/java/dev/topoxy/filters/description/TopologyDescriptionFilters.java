@@ -2,10 +2,10 @@ package dev.topoxy.filters.description;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.FilterFactory;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.ChangedTopologyHandler;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
  * Creates the filters that serve topology descriptions for one cluster. Owns the plugin and the state of the groups,
  * which the filters of all connections share. Thread-safe.
  */
-public final class TopologyDescriptionFilters implements FilterFactory, AutoCloseable {
+public final class TopologyDescriptionFilters implements Feature, AutoCloseable {
 
     private final TopologyDescriptionService plugin;
     private final TopologyDescriptionSettings settings;
@@ -129,7 +129,7 @@ public final class TopologyDescriptionFilters implements FilterFactory, AutoClos
     }
 
     /** Returns a factory for the same filters, which also pass the heartbeats of streams groups to a listener. */
-    public FilterFactory withListener(HeartbeatListener heartbeats) {
+    public Feature withListener(HeartbeatListener heartbeats) {
         return connection -> filters(connection, heartbeats);
     }
 

@@ -1,11 +1,11 @@
 package dev.topoxy.filters.fleet;
 
+import dev.topoxy.core.limit.BoundedInput;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.BoundedInput;
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
@@ -93,7 +93,7 @@ public final class Fleet implements AutoCloseable {
     private final Duration retention;
 
     /** What other proxies have seen, by group and proxy. */
-    private final EvictingMap<String, Map<Uuid, Seen>> elsewhere;
+    private final BoundedMap<String, Map<Uuid, Seen>> elsewhere;
 
     private Optional<FleetTopic> topic = Optional.empty();
     private Optional<ScheduledExecutorService> sender = Optional.empty();
@@ -130,7 +130,7 @@ public final class Fleet implements AutoCloseable {
         this.retention = interval.multipliedBy(INTERVALS_TO_EXPIRY).plus(TAKEOVER);
         this.lastReceivedNanos = nanoTime.getAsLong() - retention.toNanos();
         this.lastIgnoredNanos = lastReceivedNanos;
-        this.elsewhere = new EvictingMap<>(
+        this.elsewhere = new BoundedMap<>(
                 share,
                 (groupId, proxies) ->
                         proxies.values().stream().mapToLong(Seen::bytes).sum(),

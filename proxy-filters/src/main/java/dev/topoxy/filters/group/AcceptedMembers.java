@@ -1,7 +1,7 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.Digest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
@@ -27,14 +27,14 @@ public final class AcceptedMembers {
 
     private static final int BYTES_PER_MEMBER = 144 + Instance.BYTES;
 
-    private final EvictingMap<Key, MemberState> members;
+    private final BoundedMap<Key, MemberState> members;
 
     /** Returns the map for all connections of a cluster. */
-    static EvictingMap<Key, MemberState> ofCluster(HeapShare share, LongSupplier nanoTime) {
-        return new EvictingMap<>(share, (key, member) -> BYTES_PER_MEMBER, EXPIRY, nanoTime);
+    static BoundedMap<Key, MemberState> ofCluster(HeapShare share, LongSupplier nanoTime) {
+        return new BoundedMap<>(share, (key, member) -> BYTES_PER_MEMBER, EXPIRY, nanoTime);
     }
 
-    AcceptedMembers(EvictingMap<Key, MemberState> members) {
+    AcceptedMembers(BoundedMap<Key, MemberState> members) {
         this.members = members;
     }
 

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.Digest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
@@ -47,9 +47,9 @@ public final class GroupRegistry {
      */
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 32;
 
-    private final EvictingMap<String, TrackedGroup> groups;
-    private final EvictingMap<AcceptedMembers.Key, AcceptedMembers.MemberState> members;
-    private final EvictingMap<Uuid, Instance> instances;
+    private final BoundedMap<String, TrackedGroup> groups;
+    private final BoundedMap<AcceptedMembers.Key, AcceptedMembers.MemberState> members;
+    private final BoundedMap<Uuid, Instance> instances;
     private final long maxPartialTopologyBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
@@ -67,9 +67,9 @@ public final class GroupRegistry {
      * @param clock the clock for members and rebalances
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
-        this.groups = new EvictingMap<>(share, (groupId, group) -> group.bytes(groupId), EXPIRY, nanoTime);
+        this.groups = new BoundedMap<>(share, (groupId, group) -> group.bytes(groupId), EXPIRY, nanoTime);
         this.members = AcceptedMembers.ofCluster(share, nanoTime);
-        this.instances = new EvictingMap<>(share, (key, instance) -> instance.bytes(), INSTANCE_EXPIRY, nanoTime);
+        this.instances = new BoundedMap<>(share, (key, instance) -> instance.bytes(), INSTANCE_EXPIRY, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
         this.nanoTime = nanoTime;
         this.clock = clock;

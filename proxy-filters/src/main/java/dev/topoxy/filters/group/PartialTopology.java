@@ -1,6 +1,6 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;

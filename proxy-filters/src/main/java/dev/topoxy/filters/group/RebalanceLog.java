@@ -1,6 +1,6 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.BoundedInput;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.BoundedInput;
+import dev.topoxy.core.limit.HeapSize;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Duration;

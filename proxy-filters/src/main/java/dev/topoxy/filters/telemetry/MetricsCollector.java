@@ -1,9 +1,9 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -72,7 +72,7 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
 
     private final Duration expiry;
     private final HeapShare share;
-    private final EvictingMap<String, GroupMetrics> groups;
+    private final BoundedMap<String, GroupMetrics> groups;
     private final TelemetryListener listener;
     private final LongSupplier nanoTime;
     private final ScheduledThreadPoolExecutor decoder;
@@ -102,7 +102,7 @@ final class MetricsCollector implements LiveMetrics, AutoCloseable {
         this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         this.share = share;
         this.groups =
-                new EvictingMap<>(share, (groupId, group) -> HeapSize.of(groupId) + group.bytes(), HISTORY, nanoTime);
+                new BoundedMap<>(share, (groupId, group) -> HeapSize.of(groupId) + group.bytes(), HISTORY, nanoTime);
         this.listener = listener;
         this.nanoTime = nanoTime;
         ThreadFactory threads = task -> {

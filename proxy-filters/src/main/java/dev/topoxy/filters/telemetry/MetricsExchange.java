@@ -1,6 +1,6 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.BoundedInput;
+import dev.topoxy.core.limit.BoundedInput;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import java.io.DataOutput;
 import java.io.IOException;

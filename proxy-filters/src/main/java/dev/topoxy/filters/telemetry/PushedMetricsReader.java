@@ -1,6 +1,6 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;

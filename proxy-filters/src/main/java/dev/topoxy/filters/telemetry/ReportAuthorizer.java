@@ -1,9 +1,9 @@
 package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
@@ -36,18 +36,18 @@ final class ReportAuthorizer {
 
     private final VerifiedClients clients;
     private final KnownMembers members;
-    private final EvictingMap<Reporter, Boolean> permissions;
-    private final EvictingMap<Sender, Uuid> instanceIds;
+    private final BoundedMap<Reporter, Boolean> permissions;
+    private final BoundedMap<Sender, Uuid> instanceIds;
 
     /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
-    private final EvictingMap<Reporter, Boolean> processes;
+    private final BoundedMap<Reporter, Boolean> processes;
 
     ReportAuthorizer(VerifiedClients clients, KnownMembers members, HeapShare share, LongSupplier nanoTime) {
         this.clients = clients;
         this.members = members;
-        this.permissions = new EvictingMap<>(share, (reporter, allowed) -> reporter.bytes(), EXPIRY, nanoTime);
-        this.instanceIds = new EvictingMap<>(share, (member, id) -> bytes(member), EXPIRY, nanoTime);
-        this.processes = new EvictingMap<>(share, (reporter, value) -> reporter.bytes(), EXPIRY, nanoTime);
+        this.permissions = new BoundedMap<>(share, (reporter, allowed) -> reporter.bytes(), EXPIRY, nanoTime);
+        this.instanceIds = new BoundedMap<>(share, (member, id) -> bytes(member), EXPIRY, nanoTime);
+        this.processes = new BoundedMap<>(share, (reporter, value) -> reporter.bytes(), EXPIRY, nanoTime);
     }
 
     private static long bytes(Sender member) {

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapShare;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

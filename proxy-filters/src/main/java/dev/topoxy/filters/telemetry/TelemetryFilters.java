@@ -1,9 +1,9 @@
 package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.FilterFactory;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.HeartbeatListener;
 import dev.topoxy.filters.support.HttpSender;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class TelemetryFilters implements AutoCloseable {
      * Returns the factory for the filters of all connections. Members of streams groups can only report if either
      * {@link #heartbeatListener} or {@link #streamsHeartbeatFactory} is used as well.
      */
-    public FilterFactory factory(KnownMembers members) {
+    public Feature factory(KnownMembers members) {
         ReportAuthorizer authorizer =
                 new ReportAuthorizer(clients, members, HeapShare.of(HeapOwner.GROUPS), telemetry.nanoTime());
         return connection -> List.of(
@@ -69,7 +69,7 @@ public final class TelemetryFilters implements AutoCloseable {
     }
 
     /** Returns the factory for a filter that reads the heartbeats of streams groups, if no other one handles them. */
-    public FilterFactory streamsHeartbeatFactory() {
+    public Feature streamsHeartbeatFactory() {
         return connection -> List.of(sampler(ApiKeys.STREAMS_GROUP_HEARTBEAT, connection));
     }
 

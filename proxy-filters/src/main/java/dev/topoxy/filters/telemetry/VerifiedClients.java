@@ -1,7 +1,7 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import dev.topoxy.filters.topology.Digest;
 import java.nio.ByteBuffer;
@@ -39,13 +39,13 @@ public final class VerifiedClients {
 
     private static final int BYTES_PER_FINGERPRINT = 24;
 
-    private final EvictingMap<Long, Boolean> here;
-    private final EvictingMap<Long, Boolean> elsewhere;
+    private final BoundedMap<Long, Boolean> here;
+    private final BoundedMap<Long, Boolean> elsewhere;
 
     VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
         Duration expiry = MAX_SILENCE.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
-        here = new EvictingMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
-        elsewhere = new EvictingMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
+        here = new BoundedMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
+        elsewhere = new BoundedMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
     }
 
     /**
@@ -109,7 +109,7 @@ public final class VerifiedClients {
         add(elsewhere, fingerprint);
     }
 
-    private static void add(EvictingMap<Long, Boolean> clients, long fingerprint) {
+    private static void add(BoundedMap<Long, Boolean> clients, long fingerprint) {
         Boolean unused = clients.compute(fingerprint, known -> true);
     }
 

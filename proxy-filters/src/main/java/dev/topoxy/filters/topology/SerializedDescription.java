@@ -1,6 +1,6 @@
 package dev.topoxy.filters.topology;
 
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.HeapSize;
 import java.util.Set;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopologyDescription;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;

@@ -3,9 +3,9 @@ package dev.topoxy.filters.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.identity.RequestContext;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapReservation;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapReservation;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;

@@ -3,8 +3,8 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.testkit.Descriptions;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.description;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package dev.topoxy.filters.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.junit.jupiter.api.Test;

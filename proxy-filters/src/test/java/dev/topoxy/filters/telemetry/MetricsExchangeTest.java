@@ -2,9 +2,9 @@ package dev.topoxy.filters.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.BoundedInput;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.BoundedInput;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

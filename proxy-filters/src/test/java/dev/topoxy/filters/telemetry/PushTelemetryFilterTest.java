@@ -3,8 +3,8 @@ package dev.topoxy.filters.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package dev.topoxy.filters.testkit;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.FilterFactory;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.log.ConnectionId;
@@ -31,7 +31,7 @@ public final class ScriptedConnection implements ClientConnection {
     private final List<Filter<?, ?>> filters;
     private String clientId = "app-1";
 
-    public ScriptedConnection(StubBroker broker, FilterFactory factory) {
+    public ScriptedConnection(StubBroker broker, Feature factory) {
         this.broker = broker;
         this.filters = factory.create(this);
     }

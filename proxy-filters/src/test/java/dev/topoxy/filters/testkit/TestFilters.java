@@ -1,7 +1,7 @@
 package dev.topoxy.filters.testkit;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.DescribeTopics;
 import dev.topoxy.filters.description.NativeMode;

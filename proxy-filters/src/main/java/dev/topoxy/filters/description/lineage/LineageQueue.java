@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.lineage;
 
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapShare;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

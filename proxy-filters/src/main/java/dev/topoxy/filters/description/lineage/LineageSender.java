@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description.lineage;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.description.store.DamagedDocumentException;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.HttpSender;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description.lineage;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.TopologyHistory;

@@ -1,8 +1,8 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public final class DeletedGroupsService implements TopologyDescriptionService {
     private final LongSupplier nanoTime;
 
     /** Deletions that are pending or have failed. */
-    private final EvictingMap<String, Deletion> deletions;
+    private final BoundedMap<String, Deletion> deletions;
 
     /**
      * Wraps a plugin.
@@ -39,8 +39,8 @@ public final class DeletedGroupsService implements TopologyDescriptionService {
     public DeletedGroupsService(TopologyDescriptionService plugin, HeapShare heap, LongSupplier nanoTime) {
         this.plugin = plugin;
         this.nanoTime = nanoTime;
-        this.deletions = new EvictingMap<>(
-                heap, (groupId, deletion) -> BYTES_PER_GROUP + HeapSize.of(groupId), EXPIRY, nanoTime);
+        this.deletions =
+                new BoundedMap<>(heap, (groupId, deletion) -> BYTES_PER_GROUP + HeapSize.of(groupId), EXPIRY, nanoTime);
     }
 
     @Override

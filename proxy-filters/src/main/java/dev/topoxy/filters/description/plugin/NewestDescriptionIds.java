@@ -1,8 +1,8 @@
 package dev.topoxy.filters.description.plugin;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.RefreshableTopologyPlugin;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
@@ -21,7 +21,7 @@ final class NewestDescriptionIds {
     private static final int BYTES_PER_GROUP = 96;
 
     private final StreamsGroupTopologyDescriptionPlugin plugin;
-    private final EvictingMap<String, Replaced> replaced;
+    private final BoundedMap<String, Replaced> replaced;
 
     /**
      * @param share the heap share that is charged for groups whose description changed while their topics stayed the
@@ -29,7 +29,7 @@ final class NewestDescriptionIds {
      */
     NewestDescriptionIds(StreamsGroupTopologyDescriptionPlugin plugin, HeapShare share) {
         this.plugin = plugin;
-        this.replaced = new EvictingMap<>(
+        this.replaced = new BoundedMap<>(
                 share, (groupId, ids) -> BYTES_PER_GROUP + HeapSize.of(groupId), EXPIRY, System::nanoTime);
     }
 

@@ -1,9 +1,9 @@
 package dev.topoxy.filters.description.push;
 
-import dev.topoxy.core.memory.EvictingMap;
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
-import dev.topoxy.core.memory.HeapSize;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class DescriptionTracker {
 
     private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
-    private final EvictingMap<String, State> groups;
+    private final BoundedMap<String, State> groups;
     private final LookUp lookUp;
     private final Backoff backoff;
     private final LongSupplier clock;
@@ -83,7 +83,7 @@ public final class DescriptionTracker {
      * @param share the heap share that is charged for the groups
      */
     DescriptionTracker(LookUp lookUp, Backoff backoff, LongSupplier clock, HeapShare share) {
-        this.groups = new EvictingMap<>(
+        this.groups = new BoundedMap<>(
                 share, (groupId, state) -> BYTES_PER_GROUP + HeapSize.of(groupId), NEVER, System::nanoTime);
         this.lookUp = lookUp;
         this.backoff = backoff;

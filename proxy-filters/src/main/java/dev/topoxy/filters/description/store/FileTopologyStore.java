@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapShare;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,8 +1,8 @@
 package dev.topoxy.filters.description.store;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.plugin.RefreshableTopologyPlugin;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import io.netty.util.concurrent.DefaultThreadFactory;

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapShare;
 
 /**
  * The memory of one store, taken from the heap share of all stores. A part of the share is reserved for work in

@@ -2,8 +2,8 @@ package dev.topoxy.filters.description.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.TopologyVersion;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.description.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.memory.HeapOwner;
-import dev.topoxy.core.memory.HeapShare;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.TestClient;
 import org.apache.kafka.common.Uuid;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.memory.HeapShare;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

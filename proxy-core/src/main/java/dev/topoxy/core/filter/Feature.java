@@ -5,10 +5,10 @@ import java.util.List;
 
 /** Creates the filters of a connection. */
 @FunctionalInterface
-public interface FilterFactory {
+public interface Feature {
 
     /** Creates no filters, so that the proxy only rewrites broker addresses. */
-    FilterFactory NONE = connection -> List.of();
+    Feature NONE = connection -> List.of();
 
     /**
      * Returns the filters of a client connection. Called once per connection, on its event loop.
@@ -18,7 +18,7 @@ public interface FilterFactory {
     List<Filter<?, ?>> create(ClientConnection connection);
 
     /** Returns a factory that creates the filters of this factory and of another one. */
-    default FilterFactory and(FilterFactory other) {
+    default Feature and(Feature other) {
         return connection -> {
             List<Filter<?, ?>> all = new ArrayList<>(create(connection));
             all.addAll(other.create(connection));

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
  * A cache that uses at most a fixed part of a heap share. When this part is full, the least recently used values are
  * evicted. Thread-safe.
  *
- * <p>Use this class for values that can be recomputed. An {@link EvictingMap} is for state: it may fill the whole
+ * <p>Use this class for values that can be recomputed. An {@link BoundedMap} is for state: it may fill the whole
  * share, and warns when it has to evict.
  */
 public final class HeapCache<K, V> {

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 /** Signals that a share of the heap has too little room for a task. */
 public final class HeapShareFullException extends RuntimeException {

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 /**
  * The owners of heap shares. Together, the shares leave room for the program, which needs up to 12 MiB with all

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Every operation takes a lock for a short time.
  */
-public final class EvictingMap<K, V> {
+public final class BoundedMap<K, V> {
 
     /** Size of the objects that the map creates for each entry. */
     private static final int BYTES_PER_ENTRY = 112;
@@ -41,7 +41,7 @@ public final class EvictingMap<K, V> {
     /** The non-empty maps of one share, and a counter of their uses. Its lock guards all maps of the share. */
     static final class EvictionGroup {
         private final Set<MapReference> members = new LinkedHashSet<>();
-        private final ReferenceQueue<EvictingMap<?, ?>> collected = new ReferenceQueue<>();
+        private final ReferenceQueue<BoundedMap<?, ?>> collected = new ReferenceQueue<>();
         private long uses;
     }
 
@@ -49,10 +49,10 @@ public final class EvictingMap<K, V> {
      * A map and the memory of its entries. The reference is weak, because a cluster can be removed while the proxy
      * runs. Its maps are then garbage collected, and their memory is released.
      */
-    private static final class MapReference extends WeakReference<EvictingMap<?, ?>> {
+    private static final class MapReference extends WeakReference<BoundedMap<?, ?>> {
         private long bytes;
 
-        private MapReference(EvictingMap<?, ?> map, EvictionGroup evictionGroup) {
+        private MapReference(BoundedMap<?, ?> map, EvictionGroup evictionGroup) {
             super(map, evictionGroup.collected);
         }
     }
@@ -75,7 +75,7 @@ public final class EvictingMap<K, V> {
      * @param expiry time after which an unused entry is removed
      * @param nanoTime clock like {@link System#nanoTime}
      */
-    public EvictingMap(HeapShare share, ToLongBiFunction<K, V> size, Duration expiry, LongSupplier nanoTime) {
+    public BoundedMap(HeapShare share, ToLongBiFunction<K, V> size, Duration expiry, LongSupplier nanoTime) {
         this.share = share;
         this.evictionGroup = share.evictionGroup();
         this.member = new MapReference(this, evictionGroup);
@@ -142,9 +142,9 @@ public final class EvictingMap<K, V> {
     private boolean makeRoom(long bytes) {
         share.reject(bytes);
         while (bytes <= share.capacity()) {
-            EvictingMap<?, ?> next = this;
+            BoundedMap<?, ?> next = this;
             for (MapReference other : evictionGroup.members) {
-                EvictingMap<?, ?> each = other.get();
+                BoundedMap<?, ?> each = other.get();
                 if (each != null && (next.entries.isEmpty() || each.eldest().use < next.eldest().use)) {
                     next = each;
                 }

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,21 +8,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-class EvictingMapTest {
+class BoundedMapTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final HeapShare share = new HeapShare(HeapOwner.GROUPS, 10_000);
     private final AtomicLong now = new AtomicLong();
 
-    private EvictingMap<String, Integer> map(LongSupplier nanoTime) {
-        return new EvictingMap<>(share, (key, bytes) -> bytes, HOUR, nanoTime);
+    private BoundedMap<String, Integer> map(LongSupplier nanoTime) {
+        return new BoundedMap<>(share, (key, bytes) -> bytes, HOUR, nanoTime);
     }
 
     @Test
     void a_full_share_evicts_the_least_recently_used_entry_of_all_maps() {
-        EvictingMap<String, Integer> one = map(now::get);
-        EvictingMap<String, Integer> other = map(System::nanoTime);
+        BoundedMap<String, Integer> one = map(now::get);
+        BoundedMap<String, Integer> other = map(System::nanoTime);
         one.compute("old", known -> 3_000);
         other.compute("older than it looks", known -> 3_000);
         other.compute("used", known -> 3_000);
@@ -39,7 +39,7 @@ class EvictingMapTest {
 
     @Test
     void memory_is_reserved_until_an_entry_is_removed() {
-        EvictingMap<String, Integer> map = map(now::get);
+        BoundedMap<String, Integer> map = map(now::get);
         map.compute("a", known -> 1_000);
         long one = share.used();
         assertThat(one).isGreaterThan(1_000);
@@ -57,7 +57,7 @@ class EvictingMapTest {
 
     @Test
     void an_entry_larger_than_the_share_is_not_stored() {
-        EvictingMap<String, Integer> map = map(now::get);
+        BoundedMap<String, Integer> map = map(now::get);
         map.compute("monster", known -> 10_000);
         assertThat(map.size()).isZero();
         assertThat(share.used()).isZero();
@@ -71,7 +71,7 @@ class EvictingMapTest {
     /** A cluster can be removed while the proxy runs. */
     @Test
     void an_unreachable_map_releases_its_memory() {
-        EvictingMap<String, Integer> map = map(now::get);
+        BoundedMap<String, Integer> map = map(now::get);
         map(now::get).compute("unreachable", known -> 5_000);
         assertThat(share.used()).isGreaterThan(5_000);
         await().until(() -> {
@@ -83,8 +83,8 @@ class EvictingMapTest {
 
     @Test
     void clearing_a_map_releases_only_its_memory() {
-        EvictingMap<String, Integer> kept = map(now::get);
-        EvictingMap<String, Integer> cleared = map(now::get);
+        BoundedMap<String, Integer> kept = map(now::get);
+        BoundedMap<String, Integer> cleared = map(now::get);
         kept.compute("a", known -> 1_000);
         long used = share.used();
         cleared.compute("b", known -> 1_000);
@@ -96,7 +96,7 @@ class EvictingMapTest {
 
     @Test
     void entries_expire_unless_they_are_used() {
-        EvictingMap<String, Integer> map = map(now::get);
+        BoundedMap<String, Integer> map = map(now::get);
         map.compute("dead", known -> 100);
         map.compute("alive", known -> 100);
         now.addAndGet(HOUR.toNanos());

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
@@ -22,7 +22,7 @@ public final class HeapShare {
     private final long capacity;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
-    private final EvictingMap.EvictionGroup evictionGroup = new EvictingMap.EvictionGroup();
+    private final BoundedMap.EvictionGroup evictionGroup = new BoundedMap.EvictionGroup();
 
     /**
      * Creates a share of the given size. Production code uses {@link #of}.
@@ -100,7 +100,7 @@ public final class HeapShare {
     }
 
     /** Returns the state that all maps on this share have in common. */
-    EvictingMap.EvictionGroup evictionGroup() {
+    BoundedMap.EvictionGroup evictionGroup() {
         return evictionGroup;
     }
 

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 /** Estimates the size of objects on the heap. */
 public final class HeapSize {

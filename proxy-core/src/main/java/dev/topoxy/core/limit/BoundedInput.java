@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.topoxy.core.memory;
+package dev.topoxy.core.limit;
 
 /** Memory of one share that a task reserves step by step and releases all at once. Not thread-safe. */
 public final class HeapReservation implements AutoCloseable {
