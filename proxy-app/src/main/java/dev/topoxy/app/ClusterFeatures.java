@@ -2,6 +2,7 @@ package dev.topoxy.app;
 
 import dev.topoxy.app.admin.Health;
 import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
@@ -12,8 +13,6 @@ import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -40,6 +39,7 @@ import java.util.stream.Collectors;
 final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     private final ClusterConfig config;
+    private final Heap heap;
     private final Health health;
     private final RelayListener relayListener;
     private final Optional<TopologyDescriptionFilters> topologies;
@@ -55,9 +55,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
      * @param counting whether to count the events of connections
      * @param health gets the state of the store, until {@link #close}
      */
-    ClusterFeatures(ClusterConfig config, boolean counting, TopologySummaryCache summaries, Health health)
+    ClusterFeatures(ClusterConfig config, Heap heap, boolean counting, TopologySummaryCache summaries, Health health)
             throws PluginLoadException {
         this.config = config;
+        this.heap = heap;
         this.health = health;
         relayListener = counting ? register(new RelayMetrics(config.name())) : RelayListener.NONE;
         topologies = startTopologies();
@@ -69,7 +70,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         }
         GroupRegistry groups = topologies
                 .map(TopologyDescriptionFilters::groups)
-                .orElseGet(() -> new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime));
+                .orElseGet(() -> new GroupRegistry(heap.groups(), System::nanoTime));
         fleet = startFleet(groups);
         filters = combineFilters();
         Optional<TopologyHistory> history = topologies.flatMap(TopologyDescriptionFilters::history);
@@ -126,7 +127,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 groups,
                 telemetry.map(TelemetryFilters::exchange),
                 config.telemetry().map(TelemetrySettings::interval).orElse(TelemetrySettings.DEFAULT_INTERVAL),
-                HeapShare.of(HeapOwner.TELEMETRY),
+                heap.telemetry(),
                 System::nanoTime,
                 InstantSource.system());
         config.topologyDescription()
@@ -140,10 +141,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             return topologies.isPresent() ? topologies.get() : Feature.NONE;
         }
         TelemetryFilters collecting = telemetry.get();
-        return topologies
-                .map(each -> each.withListener(collecting.heartbeatListener()))
-                .orElseGet(collecting::streamsHeartbeatFactory)
-                .and(collecting.factory(fleet::mayHaveMember));
+        return Feature.inOrder(List.of(
+                topologies
+                        .map(each -> each.withListener(collecting.heartbeatListener()))
+                        .orElseGet(collecting::streamsHeartbeatFactory),
+                collecting.factory(fleet::mayHaveMember)));
     }
 
     private String bootstrapServers() {

@@ -4,6 +4,7 @@ import dev.topoxy.app.admin.Admin;
 import dev.topoxy.app.admin.AdminPort;
 import dev.topoxy.app.admin.Health;
 import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.metrics.HeapMetrics;
@@ -12,11 +13,10 @@ import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.TlsMetrics;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.DecodeBudget;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.server.ClassPreloader;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ProxyServer;
+import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -42,8 +42,11 @@ final class RunningProxy implements AutoCloseable {
     /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
+    private final Heap heap = Heap.of(Runtime.getRuntime().maxMemory());
+    private final RelayHeap relayHeap =
+            new RelayHeap(heap.connections(), new DecodeBudget(heap.requests()), heap.observers());
     private final TlsReloader tlsReloader = new TlsReloader();
-    private final TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.of(HeapOwner.ADMIN));
+    private final TopologySummaryCache summaries = new TopologySummaryCache(heap.admin());
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
     private final List<ClusterFeatures> features = new CopyOnWriteArrayList<>();
@@ -98,7 +101,7 @@ final class RunningProxy implements AutoCloseable {
         // The API and metrics must be complete before clients can connect.
         addMetrics();
         serveAdmin(started);
-        server = Optional.of(ProxyServer.start(started.relay(), clusters, tlsReloader));
+        server = Optional.of(ProxyServer.start(started.relay(), relayHeap, clusters, tlsReloader));
         health.listening();
         Summary.of(started).forEach(log::info);
         started.warnings().forEach(log::warn);
@@ -138,7 +141,7 @@ final class RunningProxy implements AutoCloseable {
         metrics.add(health);
         metrics.add(out -> {
             out.add(Metric.BUILD, 1, Topoxy.version(), Runtime.version().toString());
-            out.add(Metric.DECODE_WAITING, DecodeBudget.ofJvm().waiting());
+            out.add(Metric.DECODE_WAITING, relayHeap.requests().waiting());
         });
         metrics.add(out -> server.ifPresent(relay -> {
             out.add(Metric.DIRECT_MEMORY, relay.directMemory().total());
@@ -146,7 +149,7 @@ final class RunningProxy implements AutoCloseable {
             out.add(Metric.AGGREGATION_BUDGET, relay.aggregationBudget().total());
             out.add(Metric.AGGREGATION_USED, relay.aggregationBudget().used());
         }));
-        metrics.add(new HeapMetrics());
+        metrics.add(new HeapMetrics(heap));
         metrics.add(new TlsMetrics(tlsReloader, InstantSource.system()));
         metrics.add(out -> {
             out.add(Metric.RELOAD_SUCCESSFUL, rejected ? 0 : 1);
@@ -190,7 +193,7 @@ final class RunningProxy implements AutoCloseable {
             }
         }
         ClusterFeatures created =
-                new ClusterFeatures(cluster, started.admin().listen().isPresent(), summaries, health);
+                new ClusterFeatures(cluster, heap, started.admin().listen().isPresent(), summaries, health);
         features.add(created);
         return created;
     }

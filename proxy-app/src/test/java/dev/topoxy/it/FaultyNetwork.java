@@ -11,9 +11,12 @@ import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.ProxyServer;
+import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
@@ -45,8 +48,8 @@ final class FaultyNetwork implements AutoCloseable {
     private static final int MAX_REQUEST_BYTES = 100 << 20;
     private static final TcpTimeouts TCP =
             new TcpTimeouts(Duration.ofMinutes(1), Duration.ofSeconds(10), 3, Duration.ZERO, Duration.ofMinutes(1));
-    private static final ClientLimits LIMITS = new ClientLimits(
-            MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
+    private static final ClientLimits LIMITS =
+            new ClientLimits(MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
 
     /** The class of scheduled tasks in event loops. */
     private static final String TIMER = "io.netty.util.concurrent.ScheduledFutureTask";
@@ -70,6 +73,7 @@ final class FaultyNetwork implements AutoCloseable {
         port = FreePorts.consecutive(2 * ProxyProcess.PORTS);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(2), Duration.ofSeconds(10), 2, TCP, LIMITS),
+                new RelayHeap(HeapShare.unlimited(), new DecodeBudget(HeapShare.unlimited()), HeapShare.unlimited()),
                 List.of(settings(port, toBrokers)),
                 tls);
         toProxy.add(FaultyLink.between(port + ProxyProcess.PORTS, port));

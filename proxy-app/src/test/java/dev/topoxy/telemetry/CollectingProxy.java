@@ -4,10 +4,14 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.ProxyServer;
+import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
@@ -42,7 +46,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private static final TcpTimeouts TCP =
             new TcpTimeouts(Duration.ofMinutes(1), Duration.ofSeconds(10), 3, Duration.ZERO, Duration.ofMinutes(1));
     private static final ClientLimits LIMITS =
-            new ClientLimits(100 << 20, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
+            new ClientLimits(100 << 20, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
 
     private final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(ProxyProcess.PORTS));
     private final TlsReloader tls = new TlsReloader();
@@ -65,6 +69,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 new TelemetryFilters("main", new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()), this);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
+                new RelayHeap(HeapShare.unlimited(), new DecodeBudget(HeapShare.unlimited()), HeapShare.unlimited()),
                 List.of(new ClusterSettings(
                         "main",
                         ListenSettings.plain(
@@ -74,9 +79,9 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        topologies
-                                .withListener(telemetry.heartbeatListener())
-                                .and(telemetry.factory(topologies.groups()::mayHaveMember)),
+                        Feature.inOrder(List.of(
+                                topologies.withListener(telemetry.heartbeatListener()),
+                                telemetry.factory(topologies.groups()::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
     }

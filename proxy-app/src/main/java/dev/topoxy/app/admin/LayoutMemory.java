@@ -32,7 +32,8 @@ final class LayoutMemory implements AutoCloseable {
             throw new NotAvailableException("The drawing needs more memory than it may use. Raise -Xmx.", false);
         }
         close();
-        reservation = DecodeBudget.ofJvm().newAccount().reserve(bytes, true);
+        reservation =
+                new DecodeBudget(HeapShare.of(HeapOwner.REQUESTS)).newAccount().reserve(bytes, true);
         if (!reservation.granted().isDone()) {
             throw new NotAvailableException(
                     "Client requests are using the memory for drawings. Try again in a moment, or raise -Xmx.", true);

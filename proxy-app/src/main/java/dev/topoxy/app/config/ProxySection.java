@@ -84,12 +84,8 @@ final class ProxySection {
             Types.millis(0, Integer.MAX_VALUE),
             "0",
             "Time after which an idle connection is closed. `0` leaves this to the brokers.");
-    private static final ConfigKey<Duration> GC_PAUSE = ConfigKey.of(
-            "gc.pause.ms.per.minute",
-            Types.millis(0, 60_000),
-            "100",
-            "Time per minute that long garbage collections may pause the proxy. Above it, clients that keep sending "
-                    + "very large requests are throttled. `0` disables this. See [Throttling](operations.md#throttling).");
+    private static final ConfigKey<Duration> GC_PAUSE =
+            ConfigKey.of("gc.pause.ms.per.minute", Types.millis(0, 60_000), "100", "Deprecated. Has no effect.");
 
     private static final ConfigKey<Duration> KEEPALIVE_IDLE = ConfigKey.of(
             "keepalive.idle.ms",
@@ -189,8 +185,7 @@ final class ProxySection {
                 limits.getOrDefault(QUEUED_MAX_REQUEST_BYTES),
                 limits.getOrDefault(MAX_IN_FLIGHT_REQUESTS),
                 limits.getOrDefault(REQUEST_STALL_TIMEOUT),
-                limits.getOrDefault(MAX_IDLE),
-                limits.getOrDefault(GC_PAUSE));
+                limits.getOrDefault(MAX_IDLE));
     }
 
     private static TcpTimeouts readTcp(SectionReader tcp) {

@@ -1,18 +1,23 @@
 package dev.topoxy.app.metrics;
 
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
 
-/** Reports the heap share of each owner and its usage, and whether clients are throttled. */
-public final class HeapMetrics implements MetricSource {
+/** Reports the size and the usage of each heap share. */
+public record HeapMetrics(Heap heap) implements MetricSource {
+    /** Responses are part of the share for requests. Queries that name this owner still find it. */
+    private static final HeapShare DEPRECATED = new HeapShare("responses", 0, "");
+
     @Override
     public void collect(Samples out) {
-        out.add(Metric.THROTTLING, Throttle.ofJvm().isActive() ? 1 : 0);
-        for (HeapShare share : HeapShare.all()) {
-            String owner = share.owner().label();
-            out.add(Metric.HEAP_SHARE, share.capacity(), owner);
-            out.add(Metric.HEAP_SHARE_USED, share.used(), owner);
-            out.add(Metric.HEAP_SHARE_REJECTIONS, share.rejections(), owner);
-        }
+        out.add(Metric.THROTTLING, 0);
+        heap.shares().forEach(share -> collect(share, out));
+        collect(DEPRECATED, out);
+    }
+
+    private static void collect(HeapShare share, Samples out) {
+        out.add(Metric.HEAP_SHARE, share.capacity(), share.name());
+        out.add(Metric.HEAP_SHARE_USED, share.used(), share.name());
+        out.add(Metric.HEAP_SHARE_REJECTIONS, share.rejections(), share.name());
     }
 }

@@ -119,7 +119,7 @@ public enum Metric {
     HEAP_SHARE(
             "topoxy_heap_share_bytes",
             Kind.GAUGE,
-            "Heap that an owner may use: connections, decoded requests, known groups, stored descriptions, responses, client metrics, the admin port.",
+            "Heap that an owner may use: connections, requests, observers, groups, store, telemetry or admin. The owner responses is deprecated, and always 0.",
             "owner"),
     HEAP_SHARE_USED("topoxy_heap_share_used_bytes", Kind.GAUGE, "Estimated heap that the owner uses.", "owner"),
     HEAP_SHARE_REJECTIONS(
@@ -127,10 +127,7 @@ public enum Metric {
             Kind.COUNTER,
             "Requests or connections that were rejected because the owner's share of the heap was full.",
             "owner"),
-    THROTTLING(
-            "topoxy_throttling",
-            Kind.GAUGE,
-            "1 while garbage collection pauses exceed their limit, so that large requests are throttled."),
+    THROTTLING("topoxy_throttling", Kind.GAUGE, "Deprecated. Always 0."),
     AGGREGATION_BUDGET(
             "topoxy_aggregation_budget_bytes",
             Kind.GAUGE,

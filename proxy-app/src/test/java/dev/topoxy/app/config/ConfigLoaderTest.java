@@ -132,8 +132,7 @@ class ConfigLoaderTest {
         assertThat(config.relay().eventLoopThreads()).isEqualTo(3);
         assertThat(config.drain()).isEqualTo(new DrainSettings(Duration.ofMillis(11), Duration.ofMillis(12)));
         assertThat(config.relay().limits())
-                .isEqualTo(new ClientLimits(
-                        2048, 21, 22, 23, 24, Duration.ofMillis(25), Duration.ofMillis(26), Duration.ofMillis(27)));
+                .isEqualTo(new ClientLimits(2048, 21, 22, 23, 24, Duration.ofMillis(25), Duration.ofMillis(26)));
         assertThat(config.relay().tcp())
                 .isEqualTo(new TcpTimeouts(
                         Duration.ofMillis(3100),

@@ -2,6 +2,7 @@ package dev.topoxy.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.filters.telemetry.DropReason;
@@ -39,7 +40,7 @@ class MetricsReferenceTest {
         topology.called(PluginOperation.SET, 1, true);
         metrics.add(relay);
         metrics.add(topology);
-        metrics.add(new HeapMetrics());
+        metrics.add(new HeapMetrics(Heap.of(64 << 20)));
         TelemetryMetrics telemetry = new TelemetryMetrics("main");
         telemetry.pushDropped(DropReason.MALFORMED);
         metrics.add(telemetry);

@@ -1,12 +1,14 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.wire.ApiVersionRange;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The context of a request that a {@link Filter} handles. All methods except {@link #context()} must be called on the
- * connection's event loop.
+ * The context of a request that a {@link Filter} handles. All methods except {@link #context} and {@link #tryReserve}
+ * must be called on the connection's event loop.
  */
 public interface Call {
 
@@ -20,23 +22,37 @@ public interface Call {
     AuthorizableRequestContext context();
 
     /**
+     * Passes a request of this call's API to the next filter. After the last one, the broker gets it in the client's
+     * version, or in its own newest if that is older. A filter may proceed once, several times, or not at all.
+     *
+     * @param <R> the response class of the API
+     * @return the response; fails like that of {@link #sendToBroker}
+     */
+    default <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
+        short newest = connection()
+                .knownBrokerApis()
+                .flatMap(broker -> broker.range(ApiKeys.forId(request.apiKey())))
+                .map(ApiVersionRange::max)
+                .orElse(version());
+        return sendToBroker(request, (short) Math.min(version(), newest));
+    }
+
+    /**
      * Sends a request to the broker over the client's broker connection, so that the client's permissions apply. The
-     * client's later requests wait until the response has arrived.
+     * client's later requests wait until the response has arrived. Other filters and observers do not see it.
      *
      * @param request a request of any API
      * @param version a version that the broker supports, see {@link ClientConnection#brokerApis()}
      * @param <R> the response class of the API
      * @return the response, completed on the event loop; fails with
-     *     {@link org.apache.kafka.common.errors.DisconnectException} if the connection ends first
+     *     {@link org.apache.kafka.common.errors.DisconnectException} if the connection ends first, and with
+     *     {@link org.apache.kafka.common.errors.CoordinatorLoadInProgressException} if it does not fit into the heap
      */
     <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage request, short version);
 
     /**
-     * Sends a request about several groups when the filter is going to add data to the response. Otherwise like
-     * {@link #sendToBroker}.
-     *
-     * @return the response; fails with {@link org.apache.kafka.common.errors.CoordinatorLoadInProgressException} if it
-     *     would leave too little memory for that data, and the filter should send a request about fewer groups
+     * Reserves heap for something large that the filter holds until the response is sent, such as a stored description.
+     * The request and the broker's responses are already accounted for. Returns false if there is too little.
      */
-    <R extends ApiMessage> CompletableFuture<R> sendBatchToBroker(ApiMessage request, short version);
+    boolean tryReserve(long bytes);
 }

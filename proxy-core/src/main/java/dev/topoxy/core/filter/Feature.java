@@ -3,26 +3,39 @@ package dev.topoxy.core.filter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates the filters of a connection. */
+/**
+ * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. Both methods
+ * are called once per connection, on its event loop.
+ */
 @FunctionalInterface
 public interface Feature {
-
-    /** Creates no filters, so that the proxy only rewrites broker addresses. */
+    /** Attaches nothing, so that the proxy only rewrites broker addresses. */
     Feature NONE = connection -> List.of();
 
-    /**
-     * Returns the filters of a client connection. Called once per connection, on its event loop.
-     *
-     * @return at most one filter per API
-     */
-    List<Filter<?, ?>> create(ClientConnection connection);
+    /** Returns the filters of a connection. A request passes those of its API in this order. */
+    List<Filter<?, ?>> filters(ClientConnection connection);
 
-    /** Returns a factory that creates the filters of this factory and of another one. */
-    default Feature and(Feature other) {
-        return connection -> {
-            List<Filter<?, ?>> all = new ArrayList<>(create(connection));
-            all.addAll(other.create(connection));
-            return all;
+    /** Returns the observers of a connection. */
+    default List<Observer> observers(ClientConnection connection) {
+        return List.of();
+    }
+
+    /** Combines features. The first one is closest to the client, and the last one to the broker. */
+    static Feature inOrder(List<Feature> features) {
+        return new Feature() {
+            @Override
+            public List<Filter<?, ?>> filters(ClientConnection connection) {
+                List<Filter<?, ?>> filters = new ArrayList<>();
+                features.forEach(feature -> filters.addAll(feature.filters(connection)));
+                return filters;
+            }
+
+            @Override
+            public List<Observer> observers(ClientConnection connection) {
+                List<Observer> observers = new ArrayList<>();
+                features.forEach(feature -> observers.addAll(feature.observers(connection)));
+                return observers;
+            }
         };
     }
 }

@@ -8,10 +8,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Intercepts the requests of one API on one client connection. A filter receives each decoded request and returns the
- * response. It can forward the request to the broker, change the request and the response, or respond without the
- * broker. Requests without a filter are relayed without being decoded.
+ * response. It can pass the request on with {@link Call#proceed}, change the request and the response, or respond
+ * itself. Requests without a filter are relayed without being decoded. To only watch an API, use an {@link Observer}.
  *
- * <p>Broker addresses in the responses of a filter are not replaced. Only one filter can serve an API.
+ * <p>The filters of one API form a {@link FilterChain}. Broker addresses in their responses are not replaced.
  *
  * <p>All methods are called on the connection's event loop and must not block. State that is only used there needs no
  * synchronization.

@@ -1,7 +1,10 @@
 /**
- * The filter contract: a filter intercepts the requests and responses of one API on one client connection. To intercept
- * another API, implement {@code Filter}, return it from a {@code Feature}, and add the factory to those of the
- * cluster in {@code dev.topoxy.app.ClusterFeatures}. The relay does not have to change.
+ * The two ways to take part in a client's requests, and the code that calls them. A {@code Filter} may answer or change
+ * the requests of an API. An {@code Observer} only watches: a {@code MessageObserver} gets small messages whole, and a
+ * {@code FieldObserver} gets fields of large ones, such as the error codes in Produce and Fetch responses.
+ *
+ * <p>A {@code Feature} attaches both to connections. {@code dev.topoxy.app.ClusterFeatures} lists the features of a
+ * cluster. The relay does not change for a new one.
  */
 @NullMarked
 package dev.topoxy.core.filter;

@@ -16,8 +16,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map whose entries may be evicted at any time. All maps on one heap share use its memory together. When the share is
- * full, the least recently used entry of all these maps is evicted.
+ * The map for all state that clients can make the proxy keep. It measures its keys and values with {@link HeapSize}, and
+ * charges them to a heap share. All maps on one share use its memory together. When the share is full, the least recently
+ * used entry of all these maps is evicted.
+ *
+ * <p>An entry is measured when it is put or computed. A mutable value may therefore only grow inside {@link #compute}.
+ * Changes that keep its size, such as a new time, are cheaper after {@link #use}.
  *
  * <p>Thread-safe. Every operation takes a lock for a short time.
  */
@@ -67,14 +71,22 @@ public final class BoundedMap<K, V> {
     /** Entries in the order of their last use. */
     private final LinkedHashMap<K, Entry<V>> entries = new LinkedHashMap<>();
 
+    /** Creates an empty map whose entries do not expire. */
+    public BoundedMap(HeapShare share) {
+        this(share, Duration.ofNanos(Long.MAX_VALUE), System::nanoTime);
+    }
+
     /**
      * Creates an empty map.
      *
-     * @param share heap share that provides the memory for the entries
-     * @param size heap size of a key and its value in bytes; called again after each change
      * @param expiry time after which an unused entry is removed
      * @param nanoTime clock like {@link System#nanoTime}
      */
+    public BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime) {
+        this(share, (key, value) -> HeapSize.of(Map.entry(key, value)), expiry, nanoTime);
+    }
+
+    // TRANSITION
     public BoundedMap(HeapShare share, ToLongBiFunction<K, V> size, Duration expiry, LongSupplier nanoTime) {
         this.share = share;
         this.evictionGroup = share.evictionGroup();
@@ -123,13 +135,40 @@ public final class BoundedMap<K, V> {
             if (changed != null) {
                 long bytes = BYTES_PER_ENTRY + size.applyAsLong(key, changed);
                 if (share.tryAcquireQuietly(bytes) || makeRoom(bytes)) {
-                    putLast(key, new Entry<>(changed, bytes));
-                    member.bytes += bytes;
-                    evictionGroup.members.add(member);
+                    add(key, changed, bytes);
                 }
             }
             return changed;
         }
+    }
+
+    /** Adds or replaces an entry, and evicts others if necessary. */
+    public void put(K key, V value) {
+        compute(key, known -> value);
+    }
+
+    /** Adds or replaces an entry if that needs no eviction. Otherwise reports a rejection, and changes nothing. */
+    public boolean tryPut(K key, V value) {
+        long bytes = BYTES_PER_ENTRY + size.applyAsLong(key, value);
+        synchronized (evictionGroup) {
+            dropExpired();
+            releaseCollected();
+            Entry<V> known = entries.get(key);
+            long more = bytes - (known == null ? 0 : known.bytes);
+            if (!share.tryAcquire(more)) {
+                return false;
+            }
+            entries.remove(key);
+            member.bytes -= bytes - more;
+            add(key, value, bytes);
+            return true;
+        }
+    }
+
+    private void add(K key, V value, long bytes) {
+        putLast(key, new Entry<>(value, bytes));
+        member.bytes += bytes;
+        evictionGroup.members.add(member);
     }
 
     private void putLast(K key, Entry<V> entry) {
@@ -214,6 +253,14 @@ public final class BoundedMap<K, V> {
             List<Map.Entry<K, V>> copy = new ArrayList<>(entries.size());
             entries.forEach((key, entry) -> copy.add(Map.entry(key, entry.value)));
             return copy;
+        }
+    }
+
+    /** Returns a copy of all keys. */
+    public List<K> keys() {
+        synchronized (evictionGroup) {
+            dropExpired();
+            return List.copyOf(entries.keySet());
         }
     }
 

@@ -12,7 +12,6 @@ import java.time.Duration;
  * @param maxInFlightRequests maximum number of requests per connection that await a response
  * @param requestStallTimeout maximum time that a client may pause in the middle of a request
  * @param maxIdle maximum time that a connection may be idle; zero for no limit
- * @param gcPausePerMinute garbage collection pauses above which large requests are throttled; zero for no limit
  */
 public record ClientLimits(
         int maxRequestBytes,
@@ -21,5 +20,4 @@ public record ClientLimits(
         int queuedMaxRequestBytes,
         int maxInFlightRequests,
         Duration requestStallTimeout,
-        Duration maxIdle,
-        Duration gcPausePerMinute) {}
+        Duration maxIdle) {}

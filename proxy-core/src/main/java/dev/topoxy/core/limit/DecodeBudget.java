@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits the heap that decoded requests use while filters handle them. All connections share the budget. An array of
+ * Limits the heap that filters use while they handle requests. All connections share the budget. An array of
  * empty strings takes one byte per string on the wire but dozens of bytes when decoded, and clients can send it before
  * they log in.
  *
@@ -19,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
  * nothing else. Thread-safe.
  */
 public final class DecodeBudget {
-
-    private static final DecodeBudget OF_JVM = new DecodeBudget(HeapShare.of(HeapOwner.REQUESTS));
 
     /** Maximum heap per element: an object with its header, its reference in a list and the garbage from reading it. */
     private static final int BYTES_PER_ELEMENT = 96;
@@ -56,13 +55,8 @@ public final class DecodeBudget {
     private long usedByUnaccepted;
 
     /** Creates a budget in a share of the heap that nothing else uses. */
-    DecodeBudget(HeapShare share) {
+    public DecodeBudget(HeapShare share) {
         this.share = share;
-    }
-
-    /** Returns the budget that all connections of this process share. */
-    public static DecodeBudget ofJvm() {
-        return OF_JVM;
     }
 
     /** Returns the number of waiting requests. */
@@ -108,6 +102,26 @@ public final class DecodeBudget {
 
     private long limited() {
         return share.capacity() / LIMITED_PART;
+    }
+
+    /** Returns the share that this budget manages. */
+    public HeapShare share() {
+        return share;
+    }
+
+    /**
+     * Reserves more heap for a request that is being handled. It neither waits nor queues, because that request holds
+     * memory that others may be waiting for.
+     *
+     * @return empty if there is too little, or if it would take more than half of the budget
+     */
+    public synchronized Optional<Reservation> tryReserve(long bytes) {
+        Reservation reservation = new Reservation(new Account(), bytes, true);
+        if (bytes <= share.capacity() / 2 && reservation.tryGrant()) {
+            return Optional.of(reservation);
+        }
+        share.reject(bytes);
+        return Optional.empty();
     }
 
     public Account newAccount() {

@@ -2,56 +2,83 @@ package dev.topoxy.core.limit;
 
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * One owner's share of the heap, used by all clusters together. The owner estimates the sizes and should err on the
- * high side. Thread-safe. No method blocks.
+ * A bounded part of the heap, which all clusters use together. The program divides the heap once, and passes each share
+ * to its users. Most of them only hand it to a {@link BoundedMap}. Thread-safe; no method blocks.
  */
 public final class HeapShare {
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(HeapShare.class), Duration.ofMinutes(1));
 
-    private static final List<HeapShare> OF_JVM = divide(Runtime.getRuntime().maxMemory());
+    /** The time for which a share counts as full after a rejection. */
+    private static final long FULL_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final HeapOwner owner;
+    private final String name;
+    private final String effect;
     private final long capacity;
+    private final @Nullable HeapShare whole;
     private final AtomicLong used = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
     private final BoundedMap.EvictionGroup evictionGroup = new BoundedMap.EvictionGroup();
+    private volatile long rejectedAt;
 
     /**
-     * Creates a share of the given size. Production code uses {@link #of}.
+     * Creates a share.
      *
-     * @param capacity size of the share in bytes
+     * @param name its name in metrics and logs
+     * @param capacity its size in bytes
+     * @param effect what happens while it is full, as a sentence without the period
      */
-    public HeapShare(HeapOwner owner, long capacity) {
-        this.owner = owner;
+    public HeapShare(String name, long capacity, String effect) {
+        this(name, capacity, effect, null);
+    }
+
+    private HeapShare(String name, long capacity, String effect, @Nullable HeapShare whole) {
+        this.name = name;
         this.capacity = capacity;
+        this.effect = effect;
+        this.whole = whole;
     }
 
-    /** Divides a heap into one share for each owner. */
-    static List<HeapShare> divide(long heapBytes) {
-        return Arrays.stream(HeapOwner.values())
-                .map(owner -> new HeapShare(owner, heapBytes / 100 * owner.percent()))
-                .toList();
+    /** Returns a share of the given size in bytes that is not part of the program's heap. For tests. */
+    public static HeapShare ofBytes(long capacity) {
+        return new HeapShare("tests", capacity, "Data is dropped");
     }
 
-    /** Returns the shares of this JVM's heap in the order of their owners. */
-    public static List<HeapShare> all() {
-        return OF_JVM;
+    /** Returns a share that is never full. For tests, and for commands that handle one input. */
+    public static HeapShare unlimited() {
+        return ofBytes(1L << 40);
     }
 
-    /** Returns the owner's share of this JVM's heap. */
+    // TRANSITION
+    private static final Map<HeapOwner, HeapShare> OLD = new java.util.concurrent.ConcurrentHashMap<>();
+
+    public HeapShare(HeapOwner owner, long capacity) {
+        this(owner.label(), capacity, owner.effect());
+    }
+
     public static HeapShare of(HeapOwner owner) {
-        return OF_JVM.stream().filter(each -> each.owner == owner).findFirst().orElseThrow();
+        return OLD.computeIfAbsent(
+                owner, o -> new HeapShare(o, Runtime.getRuntime().maxMemory() / 100 * o.percent()));
+    }
+    // END
+
+    /**
+     * Returns a part of this share for a cache or a queue, which is expected to fill up. Its memory counts in this share
+     * too. It reports no rejections, and its maps only evict each other's entries.
+     */
+    public HeapShare part(int divisor) {
+        return new HeapShare(name, capacity / divisor, effect, this);
     }
 
-    /** Reserves memory. If the share has too little left, counts and logs a rejection and returns false. */
+    /** Reserves memory. If the share has too little left, reports a rejection and returns false. */
     public boolean tryAcquire(long bytes) {
         if (tryAcquireQuietly(bytes)) {
             return true;
@@ -71,32 +98,50 @@ public final class HeapShare {
      * @param rest the number of bytes that must remain free for others
      */
     public boolean tryAcquireQuietly(long bytes, long rest) {
-        long before = used.get();
-        while (bytes <= capacity - rest - before) {
-            if (used.compareAndSet(before, before + bytes)) {
-                return true;
-            }
+        long before;
+        do {
             before = used.get();
+            if (bytes > capacity - rest - before) {
+                return false;
+            }
+        } while (!used.compareAndSet(before, before + bytes));
+        if (whole != null && !whole.tryAcquireQuietly(bytes)) {
+            used.addAndGet(-bytes);
+            return false;
         }
-        return false;
-    }
-
-    /** Counts and logs a rejected reservation of the given size. */
-    public void reject(long bytes) {
-        rejections.increment();
-        log.warn(
-                owner.label(),
-                "The heap share for {} is full: {} of {} bytes are in use, {} more were needed. {}. Raise -Xmx.",
-                owner.label(),
-                used.get(),
-                capacity,
-                bytes,
-                owner.effect());
+        return true;
     }
 
     /** Releases memory that was acquired. */
     public void release(long bytes) {
         used.addAndGet(-bytes);
+        if (whole != null) {
+            whole.release(bytes);
+        }
+    }
+
+    /** Counts and logs that something of the given size did not fit. */
+    public void reject(long bytes) {
+        if (whole != null) {
+            return;
+        }
+        rejectedAt = System.nanoTime();
+        rejections.increment();
+        log.warn(
+                name,
+                "The heap share for {} is full: {} of {} bytes are in use, {} more were needed. {}. Raise -Xmx.",
+                name,
+                used.get(),
+                capacity,
+                bytes,
+                effect);
+    }
+
+    /** Returns the effect and the fix if something did not fit during the last minute. */
+    public Optional<String> shortage() {
+        return rejections() > 0 && System.nanoTime() - rejectedAt < FULL_NANOS
+                ? Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.")
+                : Optional.empty();
     }
 
     /** Returns the state that all maps on this share have in common. */
@@ -104,8 +149,8 @@ public final class HeapShare {
         return evictionGroup;
     }
 
-    public HeapOwner owner() {
-        return owner;
+    public String name() {
+        return name;
     }
 
     /** Returns the size of the share in bytes. */

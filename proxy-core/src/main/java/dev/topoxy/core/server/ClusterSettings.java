@@ -8,7 +8,7 @@ import dev.topoxy.core.filter.Feature;
  *
  * @param name the cluster's name in the configuration
  * @param maxConnections maximum number of open client connections; 0 for no limit
- * @param filters factory for the filters of each connection
+ * @param features attaches the filters and observers of each connection
  * @param listener listener for events of the cluster's connections
  */
 public record ClusterSettings(
@@ -16,12 +16,12 @@ public record ClusterSettings(
         ListenSettings listen,
         UpstreamSettings upstream,
         int maxConnections,
-        Feature filters,
+        Feature features,
         RelayListener listener) {
 
     /** Returns whether the settings differ only in the connection limit, so that existing connections can continue. */
     boolean isCompatibleWith(ClusterSettings other) {
         return equals(new ClusterSettings(
-                other.name, other.listen, other.upstream, maxConnections, other.filters, other.listener));
+                other.name, other.listen, other.upstream, maxConnections, other.features, other.listener));
     }
 }

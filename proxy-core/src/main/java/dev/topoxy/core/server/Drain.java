@@ -131,11 +131,15 @@ final class Drain {
         AtomicInteger connections = new AtomicInteger();
         AtomicInteger requests = new AtomicInteger();
         CompletableFuture<?>[] cuts = left.stream()
-                .map(session -> session.closeNow(reason)
-                        .thenAccept(unanswered -> unanswered.ifPresent(count -> {
-                            connections.incrementAndGet();
-                            requests.addAndGet(count);
-                        })))
+                .map(session -> CompletableFuture.runAsync(
+                        () -> {
+                            if (!session.isClosed()) {
+                                connections.incrementAndGet();
+                                requests.addAndGet(session.pendingRequests());
+                                session.close(reason);
+                            }
+                        },
+                        session.eventLoop()))
                 .toArray(CompletableFuture[]::new);
         boolean allReported = awaitAll(cuts, end);
         log.warn(

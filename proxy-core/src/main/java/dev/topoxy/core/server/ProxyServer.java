@@ -11,9 +11,6 @@ import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.ConnectionQuota;
 import dev.topoxy.core.limit.DirectMemory;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.session.Session;
 import dev.topoxy.core.session.SessionSettings;
 import dev.topoxy.core.tls.TlsFileException;
@@ -47,7 +44,8 @@ public final class ProxyServer implements AutoCloseable {
     private final ServerBootstrap listeners;
     private final Bootstrap brokerConnections;
     private final ConnectionQuota quota;
-    private final ConnectionMemory connectionMemory = new ConnectionMemory(HeapShare.of(HeapOwner.CONNECTIONS));
+    private final RelayHeap heap;
+    private final ConnectionMemory connectionMemory;
     private final AggregationBudget aggregationBudget;
     private final DirectMemory directMemory =
             new DirectMemory(PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
@@ -61,9 +59,11 @@ public final class ProxyServer implements AutoCloseable {
     /** Threads that drain removed clusters. */
     private final ExecutorService background = Executors.newCachedThreadPool(new DefaultThreadFactory("drain", true));
 
-    private ProxyServer(RelaySettings relay, TlsReloader reloader) {
+    private ProxyServer(RelaySettings relay, RelayHeap heap, TlsReloader reloader) {
         this.relay = relay;
+        this.heap = heap;
         this.reloader = reloader;
+        connectionMemory = new ConnectionMemory(heap.connections());
         Transport transport = ClassPreloader.transport();
         int threads = relay.eventLoopThreads() > 0
                 ? relay.eventLoopThreads()
@@ -83,9 +83,10 @@ public final class ProxyServer implements AutoCloseable {
      * @throws UpstreamException if the proxy cannot get a token for its login to the brokers
      * @throws TlsFileException if a key file cannot be used
      */
-    public static ProxyServer start(RelaySettings relay, List<ClusterSettings> clusters, TlsReloader reloader)
+    public static ProxyServer start(
+            RelaySettings relay, RelayHeap heap, List<ClusterSettings> clusters, TlsReloader reloader)
             throws BindFailedException, TlsFileException, UpstreamException {
-        ProxyServer server = new ProxyServer(relay, reloader);
+        ProxyServer server = new ProxyServer(relay, heap, reloader);
         server.directMemory.onLow(new LoadShedding(server::sessions, server.directMemory)::shed);
         try {
             server.update(clusters, relay.limits(), Duration.ZERO);
@@ -142,7 +143,6 @@ public final class ProxyServer implements AutoCloseable {
             next.get(i).setLimits(settings.get(i).maxConnections(), limits);
         }
         quota.setLimits(limits);
-        Throttle.ofJvm().setMaxPausePerMinute(limits.gcPausePerMinute());
         aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
         if (!removed.isEmpty()) {
             removed.forEach(each -> each.stopAccepting(RECONFIGURED));
@@ -195,11 +195,13 @@ public final class ProxyServer implements AutoCloseable {
                 new SessionSettings(
                         cluster.name(),
                         new AddressBook(cluster.name(), cluster.upstream().bootstrapServers(), listen.access()),
-                        cluster.filters(),
+                        cluster.features(),
                         limits,
                         relay.handshakeTimeout(),
                         directMemory,
                         aggregationBudget,
+                        heap.requests(),
+                        heap.observers(),
                         new BrokerConnector(
                                 brokerConnections, resources.resolver(), brokerHandshake, cluster.listener()),
                         cluster.listener()),

@@ -6,7 +6,6 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.core.wire.ErrorCodes;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -25,15 +24,10 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
 
     private final Relay relay;
     private final FilteredConnection connection;
-    private final List<Filter<?, ?>> others;
 
-    /**
-     * @param others the other filters of the connection
-     */
-    ApiVersionsFilter(Relay relay, FilteredConnection connection, List<Filter<?, ?>> others) {
+    ApiVersionsFilter(Relay relay, FilteredConnection connection) {
         this.relay = relay;
         this.connection = connection;
-        this.others = others;
     }
 
     @Override
@@ -72,7 +66,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
         BrokerApis broker = BrokerApis.of(response);
         if (response.errorCode() == ErrorCodes.NONE) {
             connection.setBrokerApis(broker);
-            for (Filter<?, ?> filter : others) {
+            for (Filter<?, ?> filter : connection.chains()) {
                 offer(response, filter.apiKey().id, filter.offer(broker));
             }
         }

@@ -4,18 +4,18 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownServerException;
@@ -35,24 +35,24 @@ final class FilterCall implements Call {
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FilterCall.class), Duration.ofSeconds(30));
 
-    private static final HeapShare BROKER_RESPONSES = HeapShare.of(HeapOwner.RESPONSES);
-
     /** Broker responses up to this size are not counted. They are part of the memory that every connection uses. */
     private static final int SMALL_RESPONSE_BYTES = 16 * 1024;
 
     /** Heap used by a broker response and its decoded objects, for each byte of the frame. */
     private static final int HEAP_PER_BYTE = 4;
 
+    private final Session session;
     private final Relay relay;
     private final FilteredConnection connection;
     private final RequestHeaderData header;
     private final ApiKeys api;
     private final AuthorizableRequestContext context;
     private @Nullable ApiMessage request;
-    private long reservedBytes;
+    private final List<DecodeBudget.Reservation> reservations = new ArrayList<>(0);
     private boolean released;
 
-    FilterCall(Relay relay, FilteredConnection connection, RequestHeaderData header) {
+    FilterCall(Session session, Relay relay, FilteredConnection connection, RequestHeaderData header) {
+        this.session = session;
         this.relay = relay;
         this.connection = connection;
         this.header = header;
@@ -111,7 +111,7 @@ final class FilterCall implements Call {
     }
 
     private ByteBuf encode(ApiMessage response) {
-        return Messages.responseFrame(relay.client.alloc(), api, version(), header.correlationId(), response);
+        return Messages.responseFrame(relay.allocator(), api, version(), header.correlationId(), response);
     }
 
     private ApiMessage errorResponse(Throwable failure) {
@@ -127,7 +127,7 @@ final class FilterCall implements Call {
                 "Connection {}: {} request from {} failed in its filter. Sent an error response: {}",
                 connection.id(),
                 api,
-                relay.session.clientInfo().address(),
+                session.clientInfo().address(),
                 expected ? String.valueOf(cause.getMessage()) : cause.toString(),
                 expected ? "" : cause);
         // The cause of an unexpected error belongs in the log only.
@@ -150,26 +150,21 @@ final class FilterCall implements Call {
                 .data();
     }
 
-    /**
-     * Reserves heap for a broker response, or returns false if there is too little. Clients can make these responses
-     * large, because they choose the groups and the data that the broker stores about them.
-     *
-     * @param share acquires the heap
-     */
-    private boolean tryReserve(int frameBytes, LongPredicate share) {
-        long heap = released || frameBytes <= SMALL_RESPONSE_BYTES ? 0 : (long) HEAP_PER_BYTE * frameBytes;
-        if (heap > 0 && !share.test(heap)) {
-            return false;
-        }
-        reservedBytes += heap;
-        return true;
+    @Override
+    public synchronized boolean tryReserve(long bytes) {
+        return released
+                || session.settings()
+                        .decodeBudget()
+                        .tryReserve(bytes)
+                        .map(reservations::add)
+                        .isPresent();
     }
 
-    /** Releases the heap for broker responses. Called after the response, or when the connection has ended. */
-    void release() {
+    /** Releases the reserved heap. Called after the response, or when the connection has ended. */
+    synchronized void release() {
         released = true;
-        BROKER_RESPONSES.release(reservedBytes);
-        reservedBytes = 0;
+        reservations.forEach(DecodeBudget.Reservation::release);
+        reservations.clear();
     }
 
     @Override
@@ -188,19 +183,13 @@ final class FilterCall implements Call {
     }
 
     @Override
-    public <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage message, short version) {
-        return send(message, version, BROKER_RESPONSES::tryAcquire);
-    }
-
-    @Override
-    public <R extends ApiMessage> CompletableFuture<R> sendBatchToBroker(ApiMessage message, short version) {
-        long rest = BROKER_RESPONSES.capacity() / 4 * 3;
-        return send(message, version, heap -> BROKER_RESPONSES.tryAcquireQuietly(heap, rest));
-    }
-
     @SuppressWarnings("unchecked")
-    private <R extends ApiMessage> CompletableFuture<R> send(ApiMessage message, short version, LongPredicate share) {
-        return (CompletableFuture<R>)
-                relay.send(message, version, header.clientId(), frameBytes -> tryReserve(frameBytes, share));
+    public <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage message, short version) {
+        return (CompletableFuture<R>) relay.send(message, version, header.clientId(), this::tryReserveResponse);
+    }
+
+    /** Clients can make responses large, because they choose the groups and the data that the broker stores about them. */
+    private boolean tryReserveResponse(int frameBytes) {
+        return frameBytes <= SMALL_RESPONSE_BYTES || tryReserve((long) HEAP_PER_BYTE * frameBytes);
     }
 }

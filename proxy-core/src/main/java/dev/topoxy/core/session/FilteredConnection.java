@@ -3,6 +3,8 @@ package dev.topoxy.core.session;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.FilterChain;
+import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.identity.SaslObserver;
 import dev.topoxy.core.identity.SaslRejection;
@@ -38,41 +40,42 @@ final class FilteredConnection implements ClientConnection {
     private final Relay relay;
     private final Session session;
     private final SessionSettings settings;
-    private final DecodeBudget.Account decodeAccount = DecodeBudget.ofJvm().newAccount();
+    private final DecodeBudget.Account decodeAccount;
+    private final Observers observers;
 
-    /** At most one per API. */
-    private List<Filter<?, ?>> filters = List.of();
+    private final List<FilterChain> chains;
 
-    /** The API key of each filter. Asking the filters for every request would cost a sidecar 2 % of its CPU time. */
-    private int[] apiKeys = {};
+    /** The API key of each chain, so that relayed requests pass without a call to a filter. */
+    private final int[] apiKeys;
 
     private @Nullable BrokerApis brokerApis;
     private boolean javaClient;
     private int pendingRequests;
     private @Nullable FilteredRequest waiting;
 
-    private FilteredConnection(Relay relay) {
+    /** Creates the filters and observers of a connection. Filters can send requests to the broker immediately. */
+    FilteredConnection(Session session, Relay relay) {
+        this.session = session;
         this.relay = relay;
-        session = relay.session;
-        settings = relay.settings;
+        settings = session.settings();
+        decodeAccount = settings.decodeBudget().newAccount();
+        observers = new Observers(settings.features().observers(this), settings.observerMemory(), this::contextOf);
+        List<Filter<?, ?>> filters = new ArrayList<>(settings.features().filters(this));
+        filters.addAll(
+                settings.connector().logsIn()
+                        ? new SaslRejection().filters()
+                        : new SaslObserver(session.clientInfo(), new RawSaslTokens(relay)).filters());
+        filters.add(new ApiVersionsFilter(relay, this));
+        chains = FilterChain.of(filters, observers);
+        apiKeys = chains.stream().mapToInt(chain -> chain.apiKey().id).toArray();
     }
 
-    /** Creates the filters of a connection. They can send requests to the broker immediately. */
-    static FilteredConnection open(Relay relay) {
-        FilteredConnection connection = new FilteredConnection(relay);
-        List<Filter<?, ?>> filters = new ArrayList<>(relay.settings.filters().create(connection));
-        filters.addAll(
-                relay.settings.connector().logsIn()
-                        ? new SaslRejection().filters()
-                        : new SaslObserver(relay.session.clientInfo(), new RawSaslTokens(relay)).filters());
-        filters.add(new ApiVersionsFilter(relay, connection, List.copyOf(filters)));
-        if (filters.stream().map(Filter::apiKey).distinct().count() != filters.size()) {
-            throw new IllegalArgumentException("more than one filter for the same API: " + filters);
-        }
-        connection.filters = List.copyOf(filters);
-        connection.apiKeys =
-                filters.stream().mapToInt(filter -> filter.apiKey().id).toArray();
-        return connection;
+    List<FilterChain> chains() {
+        return chains;
+    }
+
+    Observers observers() {
+        return observers;
     }
 
     /** Returns the filter for an API, or null if the API's requests are relayed. */
@@ -80,7 +83,7 @@ final class FilteredConnection implements ClientConnection {
     Filter<?, ?> filterFor(short apiKey) {
         for (int i = 0; i < apiKeys.length; i++) {
             if (apiKeys[i] == apiKey) {
-                Filter<?, ?> filter = filters.get(i);
+                Filter<?, ?> filter = chains.get(i);
                 return filter.isHandledByBroker(supportedApis()) ? null : filter;
             }
         }
@@ -105,9 +108,7 @@ final class FilteredConnection implements ClientConnection {
         return pendingRequests == 0;
     }
 
-    /**
-     * Sets the request that is throttled or waits for heap, or null when it no longer waits. The client's later requests wait for it.
-     */
+    /** Sets the request that waits for heap, or null when it no longer waits. Later requests wait for it. */
     void setWaiting(@Nullable FilteredRequest request) {
         waiting = request;
     }

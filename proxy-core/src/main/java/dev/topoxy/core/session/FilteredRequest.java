@@ -4,36 +4,31 @@ import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
-import dev.topoxy.core.identity.ClientInfo;
 import dev.topoxy.core.limit.DecodeBudget;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.core.wire.FrameAggregator;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that a filter handles. Its frame is aggregated, waits while its client is throttled or there is no heap to
- * decode it, and is passed to the filter. The response takes its place in the response queue. Runs on the connection's event loop. Filters may
- * complete their responses on any thread.
+ * A request that filters handle. Its frame is aggregated, waits while there is no heap to decode it, and is passed to the
+ * filters. The response takes its place in the response queue. Runs on the connection's event loop. Filters may complete
+ * their responses on any thread.
  */
 final class FilteredRequest extends PendingRequest {
 
     /** Maximum size of an aggregated request. Requests in normal use are smaller. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    private static final int THROTTLE_RETRY_MS = 200;
-
     private final Session session;
     private final Relay relay;
+    private final DecodeBudget budget;
     private final FilteredConnection connection;
     private final Filter<?, ?> filter;
     private final ByteBuf frame;
@@ -43,13 +38,13 @@ final class FilteredRequest extends PendingRequest {
     private boolean oversized;
 
     private DecodeBudget.@Nullable Reservation reservation;
-    private @Nullable Future<?> throttleTimer;
 
     /**
      * @param frame the frame or its beginning, including the size field; this object takes ownership
      * @param oversized whether {@code frame} contains only the beginning
      */
     private FilteredRequest(
+            Session session,
             Relay relay,
             FilteredConnection connection,
             Filter<?, ?> filter,
@@ -57,8 +52,9 @@ final class FilteredRequest extends PendingRequest {
             int frameBytes,
             boolean oversized) {
         super(filter.apiKey().id);
-        this.session = relay.session;
+        this.session = session;
         this.relay = relay;
+        this.budget = session.settings().decodeBudget();
         this.connection = connection;
         this.filter = filter;
         this.frame = frame;
@@ -73,6 +69,7 @@ final class FilteredRequest extends PendingRequest {
      *     closes the connection
      */
     static FrameSink aggregate(
+            Session session,
             Relay relay,
             FilteredConnection connection,
             Filter<?, ?> filter,
@@ -88,10 +85,11 @@ final class FilteredRequest extends PendingRequest {
             int max = Math.min(filter.maxRequestBytes(), MAX_BYTES);
             int keep = frameBytes <= max ? frameBytes : Math.min(max, OversizedRequest.MAX_START_BYTES);
             return new FrameAggregator(
-                    relay.client.alloc(),
+                    relay.allocator(),
                     Integer.BYTES + keep,
-                    relay.requests,
-                    frame -> new FilteredRequest(relay, connection, filter, frame, frameBytes, frameBytes > keep)
+                    relay::aggregationResized,
+                    frame -> new FilteredRequest(
+                                    session, relay, connection, filter, frame, frameBytes, frameBytes > keep)
                             .start());
         }
         if (apiVersions) {
@@ -111,7 +109,7 @@ final class FilteredRequest extends PendingRequest {
         relay.respond(
                 request,
                 Messages.responseFrame(
-                        relay.client.alloc(),
+                        relay.allocator(),
                         ApiKeys.API_VERSIONS,
                         (short) 0,
                         correlationId,
@@ -122,8 +120,7 @@ final class FilteredRequest extends PendingRequest {
         relay.expect(this);
         connection.requestStarted();
         long cost = oversized ? costOfBeginning() : DecodeBudget.cost(frame);
-        DecodeBudget budget = DecodeBudget.ofJvm();
-        if (budget.canHold(cost, relay.broker.hasAcceptedClient()) || !budget.canHold(cost, true)) {
+        if (budget.canHold(cost, relay.hasAcceptedClient()) || !budget.canHold(cost, true)) {
             reserveHeap(cost);
         } else {
             // Only clients that the broker has accepted may use this much.
@@ -134,22 +131,15 @@ final class FilteredRequest extends PendingRequest {
     }
 
     private long costOfBeginning() {
-        return DecodeBudget.ofJvm().costOfBeginning(Math.min(frameBytes, OversizedRequest.MAX_START_BYTES));
+        return budget.costOfBeginning(Math.min(frameBytes, OversizedRequest.MAX_START_BYTES));
     }
 
     private void reserveHeap(long cost) {
-        boolean accepted = relay.broker.hasAcceptedClient();
-        if (!DecodeBudget.ofJvm().canHold(cost, accepted)) {
-            relay.settings.listener().decodingRejected();
+        boolean accepted = relay.hasAcceptedClient();
+        if (!budget.canHold(cost, accepted)) {
+            session.settings().listener().decodingRejected();
             oversized = true;
             reserveHeap(costOfBeginning());
-            return;
-        }
-        ClientInfo client = session.clientInfo();
-        if (!Throttle.ofJvm().tryAcquire(client.principal(), client.address().getAddress(), cost)) {
-            await();
-            throttleTimer =
-                    session.eventLoop().schedule(() -> retryThrottled(cost), THROTTLE_RETRY_MS, TimeUnit.MILLISECONDS);
             return;
         }
         DecodeBudget.Reservation reserved = connection.decodeAccount().reserve(cost, accepted);
@@ -157,27 +147,15 @@ final class FilteredRequest extends PendingRequest {
             handle(reserved);
             return;
         }
-        relay.settings.listener().decodingDelayed();
+        session.settings().listener().decodingDelayed();
         reservation = reserved;
         await();
         var unused = reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
     }
 
-    /** A throttled request may wait for a long time, so it must not keep memory that other clients need. */
-    private void retryThrottled(long cost) {
-        if (relay.requests.isBlockingOthers()) {
-            session.close(new CloseReason(
-                    CloseReason.Kind.STALLED,
-                    "the client's request was throttled while other connections waited for memory"
-                            + " (limits.queued.max.request.bytes)"));
-        } else {
-            resume(() -> reserveHeap(cost));
-        }
-    }
-
     private void await() {
         connection.setWaiting(this);
-        relay.requests.aggregationResized(frame.capacity());
+        relay.aggregationResized(frame.capacity());
         relay.holdRequests();
     }
 
@@ -202,9 +180,6 @@ final class FilteredRequest extends PendingRequest {
         if (reservation != null) {
             reservation.release();
         }
-        if (throttleTimer != null) {
-            throttleTimer.cancel(false);
-        }
     }
 
     private void handle(DecodeBudget.Reservation heap) {
@@ -213,7 +188,7 @@ final class FilteredRequest extends PendingRequest {
         CompletableFuture<? extends ApiMessage> result;
         try {
             frame.skipBytes(Integer.BYTES);
-            call = new FilterCall(relay, connection, Messages.readRequestHeader(filter.apiKey(), frame));
+            call = new FilterCall(session, relay, connection, Messages.readRequestHeader(filter.apiKey(), frame));
             result = oversized ? call.handleOversized(filter, frame, frameBytes) : call.handle(filter, frame);
         } catch (RuntimeException e) {
             heap.release();
@@ -221,11 +196,11 @@ final class FilteredRequest extends PendingRequest {
             throw e;
         } finally {
             frame.release();
-            relay.requests.aggregationResized(0);
+            relay.aggregationResized(0);
         }
         var unused = result.whenComplete((response, failure) -> {
             heap.release();
-            relay.settings.listener().filterCompleted(filter.apiKey(), System.nanoTime() - start, failure != null);
+            session.settings().listener().filterCompleted(filter.apiKey(), System.nanoTime() - start, failure != null);
             if (session.eventLoop().inEventLoop()) {
                 respond(call, response, failure);
             } else {
@@ -237,7 +212,7 @@ final class FilteredRequest extends PendingRequest {
     private void respond(FilterCall call, @Nullable ApiMessage response, @Nullable Throwable failure) {
         connection.requestCompleted();
         try {
-            if (!relay.responses.isReleased()) {
+            if (relay.canRespond()) {
                 relay.respond(this, call.responseFrame(response, failure));
             }
         } catch (OutOfMemoryError e) {

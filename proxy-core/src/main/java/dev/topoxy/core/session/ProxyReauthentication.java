@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.broker.UpstreamException;
 import dev.topoxy.core.event.CloseReason;
 import io.netty.util.concurrent.Future;
@@ -24,20 +25,24 @@ final class ProxyReauthentication {
 
     private static final double LATEST = 0.95;
 
+    private final Session session;
     private final Relay relay;
+    private final BrokerConnection broker;
     private @Nullable Future<?> timer;
 
-    ProxyReauthentication(Relay relay) {
+    ProxyReauthentication(Session session, Relay relay, BrokerConnection broker) {
+        this.session = session;
         this.relay = relay;
+        this.broker = broker;
     }
 
     /** Schedules the next login before the current one expires. Does nothing if the current one has no time limit. */
     void schedule() {
-        Optional<Duration> lifetime = relay.broker.loginLifetime();
-        if (lifetime.isPresent() && !relay.session.isClosed()) {
+        Optional<Duration> lifetime = broker.loginLifetime();
+        if (lifetime.isPresent() && !session.isClosed()) {
             double share = ThreadLocalRandom.current().nextDouble(EARLIEST, LATEST);
             long delay = (long) (lifetime.get().toMillis() * share);
-            timer = relay.session.eventLoop().schedule(this::logIn, delay, TimeUnit.MILLISECONDS);
+            timer = session.eventLoop().schedule(this::logIn, delay, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -49,13 +54,13 @@ final class ProxyReauthentication {
 
     private void logIn() {
         relay.holdRequests();
-        var unused = relay.settings.connector().logInAgain(relay.broker).whenComplete((done, failure) -> {
+        var unused = session.settings().connector().logInAgain(broker).whenComplete((done, failure) -> {
             if (failure == null) {
-                log.debug("Connection {}: logged in to the broker again", relay.session.id());
+                log.debug("Connection {}: logged in to the broker again", session.id());
                 schedule();
                 relay.resumeRequests();
             } else {
-                relay.session.close(
+                session.close(
                         new CloseReason(CloseReason.Kind.BROKER_LOGIN_FAILED, UpstreamException.reasonOf(failure)));
             }
         });

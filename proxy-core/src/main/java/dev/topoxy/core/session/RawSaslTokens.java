@@ -5,7 +5,6 @@ import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.CombinedChannelDuplexHandler;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -39,16 +38,12 @@ final class RawSaslTokens implements SaslObserver.RawTokens {
 
     @Override
     public void start() {
-        if (relay.responses.size() > 1) {
+        if (relay.pendingRequests() > 1) {
             // They would be translated, too.
             throw new IllegalSaslStateException("SaslHandshake version 0 requires that no other request is pending.");
         }
         isLast = false;
-        ChannelPipeline pipeline = relay.client.pipeline();
-        pipeline.addBefore(
-                pipeline.context(relay.requests.decoder).name(),
-                null,
-                new CombinedChannelDuplexHandler<>(new TokenDecoder(), new ResponseTranslator()));
+        relay.translateClient(new CombinedChannelDuplexHandler<>(new TokenDecoder(), new ResponseTranslator()));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.address.AddressRewriters;
+import dev.topoxy.core.address.FrameRewriter;
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.PauseReason;
@@ -10,7 +13,9 @@ import dev.topoxy.core.wire.FrameRouter;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
@@ -26,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * last response. Runs on the connection's event loop.
  *
  * <pre>
- * client -> RequestReader -> RelayedRequest -----------> BrokerConnection -> broker
- *                       \--> FilteredRequest -> Filter -/
+ * client -> RequestReader -> RelayedRequest ----------------> BrokerConnection -> broker
+ *                       \--> FilteredRequest -> FilterChain -/
  * client <- ResponseQueue <- RelayedRequest or FilteredRequest <- BrokerConnection <- broker
  * </pre>
  */
@@ -51,14 +56,14 @@ final class Relay {
         static final Progress NONE = new Progress(0, 0);
     }
 
-    final Session session;
-    final SessionSettings settings;
-    final Channel client;
-    final BrokerConnection broker;
-    final RequestReader requests;
-    final ResponseQueue responses;
+    private final Session session;
+    private final SessionSettings settings;
+    private final Channel client;
+    private final BrokerConnection broker;
+    private final RequestReader requests;
+    private final ResponseQueue responses;
     private final FlowControl brokerFlow;
-    private final ProxyReauthentication reauthentication = new ProxyReauthentication(this);
+    private final ProxyReauthentication reauthentication;
 
     /** Created with the first request, when the relay is complete. */
     private @Nullable FilteredConnection filters;
@@ -80,6 +85,7 @@ final class Relay {
         requests = new RequestReader(session, client, new RequestRouter());
         responses = new ResponseQueue(client, settings.listener());
         brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
+        reauthentication = new ProxyReauthentication(session, this, broker);
     }
 
     /** Starts to read from both sides, and schedules the proxy's next login. */
@@ -96,7 +102,7 @@ final class Relay {
     /** Passes each request either to the broker or to the filter for its API. */
     private final class RequestRouter implements FrameRouter {
 
-        private final UnknownNodeGuard nodeGuard = new UnknownNodeGuard(Relay.this);
+        private final UnknownNodeGuard nodeGuard = new UnknownNodeGuard(session, Relay.this);
 
         @Override
         public FrameSink route(ByteBuf bytes, int index, int frameBytes) {
@@ -107,7 +113,7 @@ final class Relay {
             settings.listener().requestReceived(apiKey);
             FilteredConnection connection = filters;
             if (connection == null) {
-                connection = FilteredConnection.open(Relay.this);
+                connection = new FilteredConnection(session, Relay.this);
                 filters = connection;
             }
             if (!nodeGuard.allows(apiKey, connection)) {
@@ -115,10 +121,12 @@ final class Relay {
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
             if (filter == null || !filter.intercepts(version, frameBytes)) {
-                return RelayedRequest.forward(Relay.this, apiKey, version, correlationId, frameBytes);
+                return RelayedRequest.forward(
+                        Relay.this, connection.observers(), apiKey, version, correlationId, frameBytes);
             }
             yieldIfBusy();
-            return FilteredRequest.aggregate(Relay.this, connection, filter, version, correlationId, frameBytes);
+            return FilteredRequest.aggregate(
+                    session, Relay.this, connection, filter, version, correlationId, frameBytes);
         }
 
         /** Lets the event loop serve other connections. One read can contain thousands of requests for filters. */
@@ -145,6 +153,66 @@ final class Relay {
         return settings.addresses().leadsTo(session.endpoint(), broker.address());
     }
 
+    HostPort brokerAddress() {
+        return broker.address();
+    }
+
+    /** Returns whether the broker has responded to a request that needs a login. */
+    boolean hasAcceptedClient() {
+        return broker.hasAcceptedClient();
+    }
+
+    ByteBufAllocator allocator() {
+        return client.alloc();
+    }
+
+    /** Returns the number of client requests without a complete response. */
+    int pendingRequests() {
+        return responses.size();
+    }
+
+    /** Lets a handler translate the client's bytes before they are split into frames, and those of the responses. */
+    void translateClient(ChannelHandler translator) {
+        client.pipeline().addBefore(client.pipeline().context(requests.decoder).name(), null, translator);
+    }
+
+    /** Sets the size of the request that is aggregated or waits for a filter. */
+    void aggregationResized(int bytes) {
+        requests.aggregationResized(bytes);
+    }
+
+    /** Returns the sink that forwards the client's next frame to the broker. */
+    FrameSink forwardFrame() {
+        return broker.beginFrame();
+    }
+
+    /** Returns the rewriter for a response, or null if it contains no addresses. */
+    @Nullable
+    FrameRewriter rewriter(short apiKey, short version) {
+        return AddressRewriters.forResponse(apiKey, version, settings.addresses(), client.alloc())
+                .orElse(null);
+    }
+
+    /** Adds a forwarded request to which the broker will respond. */
+    void expectFromBroker(RelayedRequest request) {
+        expect(request);
+        broker.expect(request);
+    }
+
+    /** Writes part of a broker's response, or holds it until its turn. Takes ownership of the bytes. */
+    void deliver(RelayedRequest request, ByteBuf bytes) {
+        responses.deliver(request, bytes);
+    }
+
+    void complete(RelayedRequest request) {
+        responses.complete(request);
+    }
+
+    /** Returns whether the client can still get responses. */
+    boolean canRespond() {
+        return !responses.isReleased();
+    }
+
     /** Adds a request. Its response is sent after all responses that are already pending. */
     void expect(PendingRequest request) {
         responses.expect(request);
@@ -153,6 +221,7 @@ final class Relay {
 
     /** Sends a filter's response, or holds it until earlier responses have been sent. */
     void respond(PendingRequest request, ByteBuf frame) {
+        assert client.eventLoop().inEventLoop();
         responses.deliver(request, frame);
         responses.complete(request);
         responses.flush();
@@ -170,6 +239,7 @@ final class Relay {
      * @param memory as in {@link BrokerConnection#send}
      */
     CompletableFuture<ApiMessage> send(ApiMessage message, short version, String clientId, IntPredicate memory) {
+        assert client.eventLoop().inEventLoop();
         if (session.isClosed()) {
             // In that case the filter cannot respond to the client, and the responses behind it cannot be sent either.
             responses.release();
@@ -193,11 +263,13 @@ final class Relay {
 
     /** Holds back the client's later requests until {@link #resumeRequests}. Calls can be nested. */
     void holdRequests() {
+        assert client.eventLoop().inEventLoop();
         requests.hold();
         updateBrokerFlow();
     }
 
     void resumeRequests() {
+        assert client.eventLoop().inEventLoop();
         requests.resume();
         if (!session.isClosed()) {
             flush();
@@ -228,6 +300,7 @@ final class Relay {
 
     /** Stops accepting requests, and ends the connection after the last response. */
     void stopRequests() {
+        assert client.eventLoop().inEventLoop();
         requests.stop();
         finishIfDone();
     }

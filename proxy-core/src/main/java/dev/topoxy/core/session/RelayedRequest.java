@@ -3,6 +3,8 @@ package dev.topoxy.core.session;
 import dev.topoxy.core.address.AddressRewriters;
 import dev.topoxy.core.address.FrameRewriter;
 import dev.topoxy.core.broker.ExpectedResponse;
+import dev.topoxy.core.filter.Observers;
+import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
@@ -18,17 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class RelayedRequest extends PendingRequest implements ExpectedResponse, FrameSink {
 
     private final Relay relay;
-    private final ResponseQueue responses;
     private final short apiVersion;
     private final int correlationId;
 
     /** Null if the response contains no addresses. */
     private @Nullable FrameRewriter rewriter;
 
-    private RelayedRequest(Relay relay, short apiKey, short apiVersion, int correlationId) {
+    /** Null if no observer watches this request. */
+    private final @Nullable Tap tap;
+
+    private RelayedRequest(Relay relay, @Nullable Tap tap, short apiKey, short apiVersion, int correlationId) {
         super(apiKey);
         this.relay = relay;
-        this.responses = relay.responses;
+        this.tap = tap;
         this.apiVersion = apiVersion;
         this.correlationId = correlationId;
     }
@@ -39,22 +43,22 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
      * @throws UnsupportedVersionException if the response would have addresses in an unknown format, which would reach
      *     the client without being rewritten
      */
-    static FrameSink forward(Relay relay, short apiKey, short apiVersion, int correlationId, int frameBytes) {
+    static FrameSink forward(
+            Relay relay, Observers observers, short apiKey, short apiVersion, int correlationId, int frameBytes) {
         if (!AddressRewriters.canRewrite(apiKey, apiVersion)) {
             throw new UnsupportedVersionException(
                     ApiKeys.forId(apiKey) + " v" + apiVersion + " is not advertised to clients");
         }
-        RelayedRequest request = new RelayedRequest(relay, apiKey, apiVersion, correlationId);
+        Tap tap = observers.tap(apiKey, apiVersion);
+        RelayedRequest request = new RelayedRequest(relay, tap, apiKey, apiVersion, correlationId);
+        FrameSink sink;
         if (apiKey == ApiKeys.PRODUCE.id) {
-            return request.new ProduceSink(frameBytes);
+            sink = request.new ProduceSink(frameBytes);
+        } else {
+            relay.expectFromBroker(request);
+            sink = relay.forwardFrame();
         }
-        request.expectResponse();
-        return relay.broker.beginFrame();
-    }
-
-    private void expectResponse() {
-        relay.expect(this);
-        relay.broker.expect(this);
+        return tap == null ? sink : new TappedSink(tap, sink);
     }
 
     @Override
@@ -64,22 +68,24 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
 
     @Override
     public FrameSink startResponse(int frameBytes) {
-        rewriter = AddressRewriters.forResponse(apiKey(), apiVersion, relay.settings.addresses(), relay.client.alloc())
-                .orElse(null);
+        rewriter = relay.rewriter(apiKey(), apiVersion);
         return this;
     }
 
     @Override
     public void accept(ByteBuf bytes, boolean last) {
+        if (tap != null) {
+            tap.response(bytes, last);
+        }
         if (rewriter == null) {
-            responses.deliver(this, bytes);
+            relay.deliver(this, bytes);
         } else {
             rewriter.rewrite(bytes, new Delivery());
         }
         if (last) {
             // The broker connection refers to this request until the next response, which may take days.
             rewriter = null;
-            responses.complete(this);
+            relay.complete(this);
         }
     }
 
@@ -98,21 +104,43 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
     @Override
     public void disconnected() {
         // The client notices this when its own connection is closed.
+        releaseTap();
     }
 
-    /** Delivers rewritten bytes. A capturing lambda would cost a sidecar 1 %, because C1 allocates it natively. */
+    private void releaseTap() {
+        if (tap != null) {
+            tap.release();
+        }
+    }
+
+    /** Shows a request to its observers before it is forwarded. */
+    private record TappedSink(Tap tap, FrameSink next) implements FrameSink {
+        @Override
+        public void accept(ByteBuf bytes, boolean last) {
+            tap.request(bytes);
+            next.accept(bytes, last);
+        }
+
+        @Override
+        public void abandon() {
+            tap.release();
+            next.abandon();
+        }
+    }
+
+    /** Delivers rewritten bytes. Not a lambda, because C1 allocates capturing ones with a native call. */
     private final class Delivery implements Consumer<ByteBuf> {
 
         @Override
         public void accept(ByteBuf rewritten) {
-            responses.deliver(RelayedRequest.this, rewritten);
+            relay.deliver(RelayedRequest.this, rewritten);
         }
     }
 
     /** Forwards a Produce request, and expects a response unless its acks field is 0. */
     private final class ProduceSink implements FrameSink {
 
-        private final FrameSink broker = relay.broker.beginFrame();
+        private final FrameSink broker = relay.forwardFrame();
         private final ProduceAcksReader acks;
         private boolean known;
 
@@ -131,12 +159,15 @@ final class RelayedRequest extends PendingRequest implements ExpectedResponse, F
                 }
             }
             broker.accept(bytes, last);
+            if (last && acks.acks() == 0) {
+                releaseTap();
+            }
         }
 
         private void readAcks(ByteBuf bytes, boolean last) {
             known = acks.advance(bytes);
             if (known && acks.acks() != 0) {
-                expectResponse();
+                relay.expectFromBroker(RelayedRequest.this);
             } else if (!known && last) {
                 throw new MalformedFrameException("a Produce request ends before its acks field");
             }

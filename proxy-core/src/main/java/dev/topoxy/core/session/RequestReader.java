@@ -145,11 +145,6 @@ final class RequestReader implements FrameAggregator.MemoryListener {
         }
     }
 
-    /** Returns whether other connections wait for the memory of the aggregated request. */
-    boolean isBlockingOthers() {
-        return aggregation.isBlockingOthers();
-    }
-
     private void aggregationResumed() {
         flow.set(PauseReason.AGGREGATION_FULL, aggregation.isWaiting());
     }

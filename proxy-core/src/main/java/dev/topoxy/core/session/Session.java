@@ -16,7 +16,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +33,9 @@ import org.slf4j.event.Level;
  *     \                       \                               \-----------client disconnected-------------------/
  *      \-----------------------\-------------------------------------------------------------------------------/
  * </pre>
+ *
+ * <p>Only this class changes the phase. Others ask it to end in one of three ways: after the last response ({@link
+ * #closeWhenIdle}), after the responses that have arrived ({@link #close}), or at once ({@link #abort}).
  */
 public final class Session {
 
@@ -142,7 +144,7 @@ public final class Session {
                         settings.addresses().candidates(clientInfo.endpoint()),
                         clientInfo.address(),
                         (InetSocketAddress) client.localAddress());
-        phase = new Phase.Connecting(connecting);
+        enter(new Phase.Connecting(connecting));
         var unused = connecting.whenComplete((broker, failure) -> {
             if (failure == null) {
                 connected(broker, System.nanoTime() - start);
@@ -156,12 +158,17 @@ public final class Session {
         settings.listener().brokerConnected(nanos);
         log.debug("Connection {}: connected to broker {}", id, broker.address());
         Relay relay = new Relay(this, client, broker);
-        phase = new Phase.Relaying(relay);
+        enter(new Phase.Relaying(relay));
         relay.start();
         EarlyInputBuffer earlyInput = client.pipeline().get(EarlyInputBuffer.class);
         if (earlyInput != null) {
             earlyInput.handOver();
         }
+    }
+
+    private void enter(Phase next) {
+        assert eventLoop().inEventLoop();
+        phase = next;
     }
 
     private void limitFirstRequest() {
@@ -185,11 +192,12 @@ public final class Session {
 
     /**
      * Ends the session. Stops reading from both sides, but still sends the client the responses that have been
-     * received. Must be called on the event loop.
+     * received.
      */
     public void close(CloseReason cause) {
+        assert eventLoop().inEventLoop();
         if (phase instanceof Phase.Relaying relaying) {
-            phase = new Phase.Closing(relaying.relay);
+            enter(new Phase.Closing(relaying.relay));
             CloseReason reason = reasonToReport(cause);
             relaying.relay.stop();
             report(relaying.relay, reason);
@@ -200,13 +208,14 @@ public final class Session {
         }
     }
 
-    /** Ends the session and drops all unsent data. Must be called on the event loop. */
+    /** Ends the session and drops all unsent data. */
     public void abort(CloseReason cause) {
+        assert eventLoop().inEventLoop();
         Phase before = phase;
         if (before instanceof Phase.Closed) {
             return;
         }
-        phase = new Phase.Closed();
+        enter(new Phase.Closed());
         closeTimeout.cancel();
         if (before instanceof Phase.Closing closing) {
             closing.relay.release();
@@ -263,7 +272,7 @@ public final class Session {
 
     /**
      * Ends the session like {@link #closeWhenIdle}, but without a time limit. The caller sets the limit by calling
-     * {@link #closeNow}. Can be called from any thread.
+     * {@link #close}. Can be called from any thread.
      */
     public void drain(CloseReason reason) {
         client.eventLoop().execute(() -> {
@@ -280,21 +289,6 @@ public final class Session {
         } else {
             close(reason);
         }
-    }
-
-    /**
-     * Ends the session like {@link #close}. Can be called from any thread.
-     *
-     * @return the number of requests left without a response, or empty if the session had already ended
-     */
-    public CompletableFuture<OptionalInt> closeNow(CloseReason reason) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    OptionalInt unanswered = isClosed() ? OptionalInt.empty() : OptionalInt.of(pendingRequests());
-                    close(reason);
-                    return unanswered;
-                },
-                client.eventLoop());
     }
 
     /** Limits the time until the session ends. Called after one side has closed its connection or failed. */
@@ -324,6 +318,7 @@ public final class Session {
 
     /** Ends the session after an error on the channel of the given side. */
     void failed(Throwable cause, Side side) {
+        assert eventLoop().inEventLoop();
         CloseReason reason = ChannelEvents.closeReason(cause, side);
         if (reason.kind() == CloseReason.Kind.INTERNAL_ERROR && !isClosed()) {
             clientErrors.log(Level.ERROR, cause.toString(), "Connection {}: internal error", id, cause);
@@ -339,7 +334,7 @@ public final class Session {
     }
 
     /** Returns whether the session has stopped relaying. The client may still be receiving its last responses. */
-    boolean isClosed() {
+    public boolean isClosed() {
         return phase instanceof Phase.Closing || phase instanceof Phase.Closed;
     }
 
@@ -378,8 +373,9 @@ public final class Session {
         }
     }
 
-    /** Returns the number of bytes not yet sent to either side. Must be called on the event loop. */
+    /** Returns the number of bytes not yet sent to either side. */
     public long unsentBytes() {
+        assert eventLoop().inEventLoop();
         return progress().unsent();
     }
 
@@ -390,9 +386,10 @@ public final class Session {
         return phase instanceof Phase.Closing closing ? closing.relay : null;
     }
 
-    /** Returns the number of client requests without a complete response. Must be called on the event loop. */
+    /** Returns the number of client requests without a complete response. */
     public int pendingRequests() {
-        return phase instanceof Phase.Relaying relaying ? relaying.relay.responses.size() : 0;
+        assert eventLoop().inEventLoop();
+        return phase instanceof Phase.Relaying relaying ? relaying.relay.pendingRequests() : 0;
     }
 
     /** Returns the endpoint that the client connected to. */
@@ -402,11 +399,12 @@ public final class Session {
 
     /**
      * Returns whether the session may use a broker at another address. This includes sessions that are still
-     * connecting. Must be called on the event loop.
+     * connecting.
      */
     public boolean isConnectedElsewhere(HostPort address) {
+        assert eventLoop().inEventLoop();
         return !(phase instanceof Phase.Silent)
                 && !(phase instanceof Phase.Relaying relaying
-                        && relaying.relay.broker.address().sameAs(address));
+                        && relaying.relay.brokerAddress().sameAs(address));
     }
 }

@@ -6,7 +6,9 @@ import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.AggregationBudget;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DirectMemory;
+import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
 
 /**
@@ -14,22 +16,26 @@ import java.time.Duration;
  *
  * @param clusterName the cluster's name in the configuration
  * @param addresses the known addresses of the cluster's brokers
- * @param filters the factory for the filters of each connection
+ * @param features attaches the filters and observers of each connection
  * @param limits the limits for clients
  * @param firstRequestTimeout the maximum time until a client's first request is complete
  * @param directMemory the memory for the buffers of all connections
  * @param aggregationBudget the memory for incomplete requests that filters read, shared by all clusters
+ * @param decodeBudget the heap for the requests that filters handle, shared by all clusters
+ * @param observerMemory the heap for the frames that observers get, shared by all clusters
  * @param connector the connector that opens broker connections
  * @param listener the listener for connection events
  */
 public record SessionSettings(
         String clusterName,
         AddressBook addresses,
-        Feature filters,
+        Feature features,
         ClientLimits limits,
         Duration firstRequestTimeout,
         DirectMemory directMemory,
         AggregationBudget aggregationBudget,
+        DecodeBudget decodeBudget,
+        HeapShare observerMemory,
         BrokerConnector connector,
         RelayListener listener) {
 
@@ -38,11 +44,13 @@ public record SessionSettings(
         return new SessionSettings(
                 clusterName,
                 addresses,
-                filters,
+                features,
                 changed,
                 firstRequestTimeout,
                 directMemory,
                 aggregationBudget,
+                decodeBudget,
+                observerMemory,
                 connector,
                 listener);
     }

@@ -26,11 +26,13 @@ final class UnknownNodeGuard {
             .map(api -> api.id)
             .collect(Collectors.toUnmodifiableSet());
 
+    private final Session session;
     private final Relay relay;
     private boolean passed;
     private boolean failed;
 
-    UnknownNodeGuard(Relay relay) {
+    UnknownNodeGuard(Session session, Relay relay) {
+        this.session = session;
         this.relay = relay;
     }
 
@@ -49,7 +51,7 @@ final class UnknownNodeGuard {
             if (!passed) {
                 failed = true;
                 var unused = connection.learnAddresses();
-                relay.session.closeWhenIdle(new CloseReason(
+                session.closeWhenIdle(new CloseReason(
                         CloseReason.Kind.BROKER_MOVED, "the broker's address was unknown when the client connected"));
             }
         }

@@ -112,6 +112,13 @@ public final class LayoutWalker {
                     skip = length == -1 ? 0 : withinFrame(length);
                     next++;
                 }
+                case MessageLayout.CLASSIC_BYTES -> {
+                    if (!readFixed(in, to, Integer.BYTES)) {
+                        return Stop.NEEDS_MORE_DATA;
+                    }
+                    skip = number == -1 ? 0 : withinFrame(number);
+                    next++;
+                }
                 case MessageLayout.CLASSIC_ARRAY -> {
                     if (!readFixed(in, to, Integer.BYTES)) {
                         return Stop.NEEDS_MORE_DATA;
@@ -154,6 +161,11 @@ public final class LayoutWalker {
     /** Returns the index of the next byte to parse in the latest chunk. */
     public int position() {
         return position;
+    }
+
+    /** Returns the number of the mark that the walker has just reached. */
+    int mark() {
+        return instructions[next - 1] >>> MessageLayout.KIND_BITS;
     }
 
     /** Returns the payload size of the latest tagged field. */

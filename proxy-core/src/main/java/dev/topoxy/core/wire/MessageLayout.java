@@ -35,13 +35,16 @@ public final class MessageLayout {
     static final int NEXT = 9;
     /** Returns to the walker's caller as soon as at least one more byte is available. */
     static final int MARK_BYTE = 10;
-    /** Returns to the walker's caller. */
+    /** Returns to the walker's caller, which can get the operand. */
     static final int MARK = 11;
     /** An int16. Returns to the walker's caller, which can get its value. */
     static final int INT16 = 12;
 
+    /** Bytes or records in the older format: the length as an int32, then the bytes. */
+    static final int CLASSIC_BYTES = 13;
+
     /** The end of the layout. */
-    static final int END = 13;
+    static final int END = 14;
 
     private final int[] instructions;
     private final int depth;
@@ -87,6 +90,14 @@ public final class MessageLayout {
 
         public Builder classicString() {
             return add(CLASSIC_STRING, 0);
+        }
+
+        Builder classicBytes() {
+            return add(CLASSIC_BYTES, 0);
+        }
+
+        Builder mark(int number) {
+            return add(MARK, number);
         }
 
         /** Adds an int16 that the caller of the walker reads. */

@@ -74,7 +74,7 @@ class BrokerTlsTest {
                         new UpstreamSettings(
                                 cluster.upstream().bootstrapServers(), Optional.of(tls), Optional.empty(), header),
                         cluster.maxConnections(),
-                        cluster.filters(),
+                        cluster.features(),
                         cluster.listener()));
     }
 

@@ -49,7 +49,7 @@ class LoginTest {
                         new UpstreamSettings(
                                 cluster.upstream().bootstrapServers(), Optional.empty(), Optional.of(login), false),
                         cluster.maxConnections(),
-                        cluster.filters(),
+                        cluster.features(),
                         cluster.listener()));
     }
 

@@ -89,7 +89,7 @@ class SlowLoginTest {
                 plain.listen(),
                 new UpstreamSettings(List.of(broker.address()), Optional.empty(), Optional.of(login(password)), false),
                 plain.maxConnections(),
-                plain.filters(),
+                plain.features(),
                 plain.listener());
     }
 
@@ -101,7 +101,7 @@ class SlowLoginTest {
                 cluster("fast-login", ports.subList(2, 4), Secret.of("secret")));
         List<Wire> waiting = new ArrayList<>();
         try (TlsReloader reloader = new TlsReloader();
-                ProxyServer server = ProxyServer.start(TestProxy.settings(), clusters, reloader)) {
+                ProxyServer server = ProxyServer.start(TestProxy.settings(), TestProxy.HEAP, clusters, reloader)) {
             for (int i = 0; i < LOGINS; i++) {
                 waiting.add(Wire.to(ports.get(0)));
                 waiting.get(i).send(Frames.opaqueRequest(Frames.UNKNOWN_API, 0, 1, 1));

@@ -108,7 +108,7 @@ class ClientHandshakeTest {
                 listen,
                 cluster.upstream(),
                 cluster.maxConnections(),
-                cluster.filters(),
+                cluster.features(),
                 cluster.listener());
     }
 
@@ -182,8 +182,7 @@ class ClientHandshakeTest {
         ServerTlsSettings tls = fixture.server(key, ClientAuthentication.NONE, "DEFAULT");
         return TestProxy.limited(
                 broker,
-                new ClientLimits(
-                        TestProxy.MAX_REQUEST_BYTES, 0, 1, 64 << 20, 1000, LONG_TIMEOUT, Duration.ZERO, Duration.ZERO),
+                new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 1, 64 << 20, 1000, LONG_TIMEOUT, Duration.ZERO),
                 (cluster, ports) -> listening(
                         cluster,
                         new ListenSettings(

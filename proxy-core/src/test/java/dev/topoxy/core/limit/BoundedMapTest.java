@@ -12,41 +12,41 @@ class BoundedMapTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final HeapShare share = new HeapShare(HeapOwner.GROUPS, 10_000);
+    private final HeapShare share = HeapShare.ofBytes(10_000);
     private final AtomicLong now = new AtomicLong();
 
-    private BoundedMap<String, Integer> map(LongSupplier nanoTime) {
-        return new BoundedMap<>(share, (key, bytes) -> bytes, HOUR, nanoTime);
+    private BoundedMap<String, byte[]> map(LongSupplier nanoTime) {
+        return new BoundedMap<>(share, HOUR, nanoTime);
     }
 
     @Test
     void a_full_share_evicts_the_least_recently_used_entry_of_all_maps() {
-        BoundedMap<String, Integer> one = map(now::get);
-        BoundedMap<String, Integer> other = map(System::nanoTime);
-        one.compute("old", known -> 3_000);
-        other.compute("older than it looks", known -> 3_000);
-        other.compute("used", known -> 3_000);
+        BoundedMap<String, byte[]> one = map(now::get);
+        BoundedMap<String, byte[]> other = map(System::nanoTime);
+        one.compute("old", known -> new byte[3_000]);
+        other.compute("older than it looks", known -> new byte[3_000]);
+        other.compute("used", known -> new byte[3_000]);
         one.use("old");
 
-        one.compute("new", known -> 3_000);
+        one.compute("new", known -> new byte[3_000]);
 
         assertThat(other.get("older than it looks")).isNull();
-        assertThat(other.get("used")).isEqualTo(3_000);
-        assertThat(one.get("old")).isEqualTo(3_000);
-        assertThat(one.get("new")).isEqualTo(3_000);
+        assertThat(other.get("used")).hasSize(3_000);
+        assertThat(one.get("old")).hasSize(3_000);
+        assertThat(one.get("new")).hasSize(3_000);
         assertThat(share.rejections()).isEqualTo(1);
     }
 
     @Test
     void memory_is_reserved_until_an_entry_is_removed() {
-        BoundedMap<String, Integer> map = map(now::get);
-        map.compute("a", known -> 1_000);
+        BoundedMap<String, byte[]> map = map(now::get);
+        map.compute("a", known -> new byte[1_000]);
         long one = share.used();
         assertThat(one).isGreaterThan(1_000);
 
-        map.compute("a", known -> known + 500);
+        map.compute("a", known -> new byte[1_500]);
         assertThat(share.used()).isEqualTo(one + 500);
-        map.compute("a", known -> known - 700);
+        map.compute("a", known -> new byte[800]);
         assertThat(share.used()).isEqualTo(one - 200);
 
         map.compute("a", known -> null);
@@ -57,13 +57,13 @@ class BoundedMapTest {
 
     @Test
     void an_entry_larger_than_the_share_is_not_stored() {
-        BoundedMap<String, Integer> map = map(now::get);
-        map.compute("monster", known -> 10_000);
+        BoundedMap<String, byte[]> map = map(now::get);
+        map.compute("monster", known -> new byte[10_000]);
         assertThat(map.size()).isZero();
         assertThat(share.used()).isZero();
 
-        map.compute("grows", known -> 100);
-        map.compute("grows", known -> 10_000);
+        map.compute("grows", known -> new byte[100]);
+        map.compute("grows", known -> new byte[10_000]);
         assertThat(map.size()).isZero();
         assertThat(share.used()).isZero();
     }
@@ -71,8 +71,8 @@ class BoundedMapTest {
     /** A cluster can be removed while the proxy runs. */
     @Test
     void an_unreachable_map_releases_its_memory() {
-        BoundedMap<String, Integer> map = map(now::get);
-        map(now::get).compute("unreachable", known -> 5_000);
+        BoundedMap<String, byte[]> map = map(now::get);
+        map(now::get).compute("unreachable", known -> new byte[5_000]);
         assertThat(share.used()).isGreaterThan(5_000);
         await().until(() -> {
             System.gc();
@@ -83,12 +83,12 @@ class BoundedMapTest {
 
     @Test
     void clearing_a_map_releases_only_its_memory() {
-        BoundedMap<String, Integer> kept = map(now::get);
-        BoundedMap<String, Integer> cleared = map(now::get);
-        kept.compute("a", known -> 1_000);
+        BoundedMap<String, byte[]> kept = map(now::get);
+        BoundedMap<String, byte[]> cleared = map(now::get);
+        kept.compute("a", known -> new byte[1_000]);
         long used = share.used();
-        cleared.compute("b", known -> 1_000);
-        cleared.compute("c", known -> 1_000);
+        cleared.compute("b", known -> new byte[1_000]);
+        cleared.compute("c", known -> new byte[1_000]);
         cleared.clear();
         assertThat(share.used()).isEqualTo(used);
         assertThat(cleared.size()).isZero();
@@ -96,14 +96,42 @@ class BoundedMapTest {
 
     @Test
     void entries_expire_unless_they_are_used() {
-        BoundedMap<String, Integer> map = map(now::get);
-        map.compute("dead", known -> 100);
-        map.compute("alive", known -> 100);
+        BoundedMap<String, byte[]> map = map(now::get);
+        map.compute("dead", known -> new byte[100]);
+        map.compute("alive", known -> new byte[100]);
         now.addAndGet(HOUR.toNanos());
         map.use("alive");
         map.get("dead");
         now.incrementAndGet();
 
         assertThat(map.entries()).extracting(entry -> entry.getKey()).containsExactly("alive");
+    }
+
+    @Test
+    void long_keys_are_charged_like_values() {
+        BoundedMap<String, byte[]> map = map(now::get);
+
+        for (int i = 0; i < 100; i++) {
+            map.put(i + "x".repeat(3_000), new byte[0]);
+        }
+
+        assertThat(map.size()).isEqualTo(3);
+    }
+
+    @Test
+    void a_put_without_eviction_keeps_everything_if_the_share_is_full() {
+        BoundedMap<String, byte[]> map = map(now::get);
+        assertThat(map.tryPut("a", new byte[4_000])).isTrue();
+        assertThat(map.tryPut("b", new byte[4_000])).isTrue();
+
+        assertThat(map.tryPut("c", new byte[4_000])).isFalse();
+        assertThat(map.tryPut("a", new byte[6_000])).isFalse();
+        assertThat(map.get("a")).hasSize(4_000);
+        assertThat(map.tryPut("a", new byte[10])).isTrue();
+        assertThat(map.tryPut("c", new byte[4_000])).isTrue();
+
+        assertThat(map.keys()).containsExactly("b", "a", "c");
+        map.clear();
+        assertThat(share.used()).isZero();
     }
 }

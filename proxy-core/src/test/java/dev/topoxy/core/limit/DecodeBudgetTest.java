@@ -19,7 +19,7 @@ class DecodeBudgetTest {
     private static final int SEEDS = 400;
     private static final int EMPTY_MESSAGE = 2048;
 
-    private final HeapShare share = new HeapShare(HeapOwner.REQUESTS, 256_000);
+    private final HeapShare share = HeapShare.ofBytes(256_000);
     private final DecodeBudget budget = new DecodeBudget(share);
 
     private DecodeBudget.Reservation reserve(long cost) {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class HeapCacheTest {
 
-    private final HeapShare share = new HeapShare(HeapOwner.ADMIN, 1000);
+    private final HeapShare share = HeapShare.ofBytes(1000);
 
     /** Each value is its size in bytes. */
     private final HeapCache<String, Long> cache = new HeapCache<>(share, 100, 50, Long::longValue);

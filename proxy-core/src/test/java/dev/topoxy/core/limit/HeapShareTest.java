@@ -6,24 +6,9 @@ import org.junit.jupiter.api.Test;
 
 class HeapShareTest {
 
-    /** The usable part of {@code -Xmx64m}. One survivor space is always empty. */
-    private static final long DEFAULT_HEAP = 62L << 20;
-
-    /** The memory that a proxy without clients uses after it has served metrics and a drawing. */
-    private static final long PROGRAM = 12L << 20;
-
-    @Test
-    void all_shares_together_fit_the_default_heap() {
-        long sum = HeapShare.divide(DEFAULT_HEAP).stream()
-                .mapToLong(HeapShare::capacity)
-                .sum();
-
-        assertThat(sum + PROGRAM).isLessThan(DEFAULT_HEAP);
-    }
-
     @Test
     void a_full_share_rejects_until_memory_is_returned() {
-        HeapShare share = new HeapShare(HeapOwner.ADMIN, 100);
+        HeapShare share = HeapShare.ofBytes(100);
 
         assertThat(share.tryAcquire(60)).isTrue();
         assertThat(share.tryAcquire(41)).isFalse();
@@ -36,10 +21,35 @@ class HeapShareTest {
 
     @Test
     void a_size_that_exceeds_every_share_is_rejected() {
-        HeapShare share = new HeapShare(HeapOwner.ADMIN, 100);
+        HeapShare share = HeapShare.ofBytes(100);
         share.tryAcquire(50);
 
         assertThat(share.tryAcquire(Long.MAX_VALUE)).isFalse();
         assertThat(share.used()).isEqualTo(50);
+    }
+
+    @Test
+    void a_part_counts_in_its_share_and_is_full_without_a_shortage() {
+        HeapShare share = HeapShare.ofBytes(100);
+        HeapShare part = share.part(4);
+
+        assertThat(part.tryAcquire(20)).isTrue();
+        assertThat(part.tryAcquire(6)).isFalse();
+        assertThat(share.tryAcquire(80)).isTrue();
+        assertThat(part.tryAcquire(1)).isFalse();
+        assertThat(share.shortage()).isEmpty();
+
+        part.release(20);
+        assertThat(share.used()).isEqualTo(80);
+        assertThat(part.used()).isZero();
+    }
+
+    @Test
+    void a_rejection_is_a_shortage_with_its_effect_and_its_fix() {
+        HeapShare share = new HeapShare("groups", 100, "Groups are missing");
+
+        share.tryAcquire(101);
+
+        assertThat(share.shortage()).contains("The heap share for groups is full. Groups are missing. Raise -Xmx.");
     }
 }

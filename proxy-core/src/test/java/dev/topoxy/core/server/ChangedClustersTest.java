@@ -74,7 +74,7 @@ class ChangedClustersTest {
     }
 
     private ProxyServer start(ClusterSettings... clusters) throws IOException {
-        return ProxyServer.start(TestProxy.settings(), List.of(clusters), reloader);
+        return ProxyServer.start(TestProxy.settings(), TestProxy.HEAP, List.of(clusters), reloader);
     }
 
     /** Retries, because the first connection to the port of a node is closed when the node's address is found. */
@@ -168,7 +168,7 @@ class ChangedClustersTest {
                 ListenSettings.plain(new HostPort(host, port), cluster.listen().access()),
                 cluster.upstream(),
                 cluster.maxConnections(),
-                cluster.filters(),
+                cluster.features(),
                 cluster.listener());
     }
 
@@ -231,14 +231,7 @@ class ChangedClustersTest {
                 Wire client = Wire.to(ports.get(0))) {
             assertThat(serves(client)).isTrue();
             ClientLimits limits = new ClientLimits(
-                    TestProxy.MAX_REQUEST_BYTES,
-                    1,
-                    0,
-                    64 << 20,
-                    1000,
-                    Duration.ofSeconds(30),
-                    Duration.ZERO,
-                    Duration.ZERO);
+                    TestProxy.MAX_REQUEST_BYTES, 1, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
             proxy.update(List.of(cluster("main", first, 0)), limits, DEADLINE);
 
             try (Wire next = Wire.to(ports.get(0))) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.ConnectionMemory;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.Request;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a proxy whose heap share for connections is almost full. */
 class ConnectionMemoryTest {
 
-    private static final HeapShare SHARE = HeapShare.of(HeapOwner.CONNECTIONS);
+    private static final HeapShare SHARE = TestProxy.HEAP.connections();
 
     private long taken;
 

@@ -225,7 +225,7 @@ class DrainTest {
     @Test
     void a_pending_request_may_take_until_the_deadline_regardless_of_other_timeouts() throws Exception {
         ClientLimits quick = new ClientLimits(
-                TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(50), Duration.ZERO, Duration.ZERO);
+                TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(50), Duration.ZERO);
         CountDownLatch received = new CountDownLatch(1);
         CountDownLatch response = new CountDownLatch(1);
         try (LogCapture log = LogCapture.of(Drain.class);

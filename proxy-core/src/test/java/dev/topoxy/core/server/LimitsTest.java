@@ -42,8 +42,7 @@ class LimitsTest {
     }
 
     private static ClientLimits connections(int max, int perIp) {
-        return new ClientLimits(
-                TestProxy.MAX_REQUEST_BYTES, max, perIp, BUDGET, 1000, LONG, Duration.ZERO, Duration.ZERO);
+        return new ClientLimits(TestProxy.MAX_REQUEST_BYTES, max, perIp, BUDGET, 1000, LONG, Duration.ZERO);
     }
 
     private static Wire from(String address, int port) throws IOException {
@@ -118,15 +117,7 @@ class LimitsTest {
                     });
                     TestProxy proxy = TestProxy.limited(
                             broker,
-                            new ClientLimits(
-                                    TestProxy.MAX_REQUEST_BYTES,
-                                    0,
-                                    0,
-                                    BUDGET,
-                                    max,
-                                    LONG,
-                                    Duration.ZERO,
-                                    Duration.ZERO));
+                            new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, BUDGET, max, LONG, Duration.ZERO));
                     Wire client = proxy.connect()) {
                 byte[][] requests = new byte[count][];
                 for (int i = 0; i < count; i++) {
@@ -157,7 +148,6 @@ class LimitsTest {
                                 BUDGET,
                                 1000,
                                 Duration.ofMillis(200),
-                                Duration.ZERO,
                                 Duration.ZERO));
                 Wire client = proxy.connect()) {
             client.send(Arrays.copyOf(Frames.opaqueRequest(API, 0, 1, 100), 50));
@@ -184,14 +174,7 @@ class LimitsTest {
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
-                                TestProxy.MAX_REQUEST_BYTES,
-                                0,
-                                0,
-                                BUDGET,
-                                1000,
-                                LONG,
-                                Duration.ofSeconds(2),
-                                Duration.ZERO));
+                                TestProxy.MAX_REQUEST_BYTES, 0, 0, BUDGET, 1000, LONG, Duration.ofSeconds(2)));
                 Wire waiting = proxy.connect()) {
             waiting.send(Frames.opaqueRequest(API, 0, 2, 1));
             try (Wire neverUsed = proxy.connect();
@@ -234,8 +217,7 @@ class LimitsTest {
                 ScriptedBroker broker = ScriptedBroker.responding(LimitsTest::echo);
                 TestProxy proxy = TestProxy.limited(
                         broker,
-                        new ClientLimits(
-                                TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO, Duration.ZERO),
+                        new ClientLimits(TestProxy.MAX_REQUEST_BYTES, 0, 0, 2 << 20, 1000, LONG, Duration.ZERO),
                         respondingFilter())) {
             List<Wire> wires = new ArrayList<>();
             List<CompletableFuture<Void>> sending = new ArrayList<>();
@@ -277,14 +259,7 @@ class LimitsTest {
                 TestProxy proxy = TestProxy.limited(
                         broker,
                         new ClientLimits(
-                                TestProxy.MAX_REQUEST_BYTES,
-                                0,
-                                0,
-                                1,
-                                1000,
-                                Duration.ofSeconds(2),
-                                Duration.ZERO,
-                                Duration.ZERO),
+                                TestProxy.MAX_REQUEST_BYTES, 0, 0, 1, 1000, Duration.ofSeconds(2), Duration.ZERO),
                         respondingFilter());
                 Wire slow = proxy.connect();
                 Wire normal = proxy.connect()) {

@@ -226,6 +226,7 @@ class ProxyServerTest {
             List<Integer> ports = List.of(taken.getLocalPort());
             assertThatThrownBy(() -> ProxyServer.start(
                             TestProxy.settings(),
+                            TestProxy.HEAP,
                             List.of(TestProxy.cluster(
                                     "c",
                                     List.of(new HostPort("127.0.0.1", 1)),
@@ -246,6 +247,7 @@ class ProxyServerTest {
             List<Integer> second = TestProxy.freePorts(4);
             try (ProxyServer server = ProxyServer.start(
                             TestProxy.settings(),
+                            TestProxy.HEAP,
                             List.of(
                                     TestProxy.cluster("one", List.of(one.address()), first, Feature.NONE),
                                     TestProxy.cluster("two", List.of(two.address()), second, Feature.NONE)),
@@ -276,7 +278,8 @@ class ProxyServerTest {
                 RelayListener.NONE);
         try (LogCapture log = LogCapture.of(ClusterProxy.class);
                 TlsReloader reloader = new TlsReloader()) {
-            assertThatThrownBy(() -> ProxyServer.start(TestProxy.settings(), List.of(cluster), reloader))
+            assertThatThrownBy(
+                            () -> ProxyServer.start(TestProxy.settings(), TestProxy.HEAP, List.of(cluster), reloader))
                     .isInstanceOf(BindFailedException.class);
             assertThat(log.lines())
                     .singleElement()

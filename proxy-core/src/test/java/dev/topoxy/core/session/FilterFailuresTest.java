@@ -166,14 +166,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
     @Test
     void a_session_ends_after_its_client_disconnects_even_if_a_filter_waits_for_the_broker() throws Exception {
         ClientLimits quick = new ClientLimits(
-                TestProxy.MAX_REQUEST_BYTES,
-                0,
-                0,
-                64 << 20,
-                1000,
-                Duration.ofMillis(200),
-                Duration.ZERO,
-                Duration.ZERO);
+                TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(200), Duration.ZERO);
         CountDownLatch queried = new CountDownLatch(1);
         try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     // A Fetch request waits as long as its client allows, and delays all requests after it.
@@ -193,14 +186,7 @@ class FilterFailuresTest extends AbstractFilteredRelayTest {
     @Test
     void a_client_that_stops_in_the_middle_of_a_request_is_closed_even_if_the_request_waited() throws Exception {
         ClientLimits quick = new ClientLimits(
-                TestProxy.MAX_REQUEST_BYTES,
-                0,
-                0,
-                64 << 20,
-                1000,
-                Duration.ofMillis(200),
-                Duration.ZERO,
-                Duration.ZERO);
+                TestProxy.MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofMillis(200), Duration.ZERO);
         try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.limited(broker, quick, heartbeats((request, call) -> queryBroker(call)));
                 Wire client = proxy.connect()) {

@@ -8,7 +8,6 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DirectMemory;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.support.Frames;
 import dev.topoxy.core.support.Request;
@@ -22,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +28,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -112,7 +107,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
 
     @Test
     void the_beginning_of_an_oversized_request_is_short_and_counts_against_the_heap_share() throws Exception {
-        HeapShare share = HeapShare.of(HeapOwner.REQUESTS);
+        HeapShare share = TestProxy.HEAP.requests().share();
         CompletableFuture<OversizedRequest> received = new CompletableFuture<>();
         TestFilter<HeartbeatRequestData, HeartbeatResponseData> limited = slow().limited(1_000_000, (request, call) -> {
             received.complete(request);
@@ -147,7 +142,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
                         .setMemberId(costly)
                         .setGroupInstanceId(costly));
         AtomicInteger served = new AtomicInteger();
-        DecodeBudget budget = DecodeBudget.ofJvm();
+        DecodeBudget budget = TestProxy.HEAP.requests();
         Deque<Wire> clients = new ArrayDeque<>();
         try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
                 TestProxy proxy = TestProxy.of(broker, heartbeats((request, call) -> {
@@ -176,7 +171,7 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
 
     @Test
     void a_response_too_large_for_a_filter_is_discarded_with_a_retriable_error() throws Exception {
-        HeapShare share = HeapShare.of(HeapOwner.RESPONSES);
+        HeapShare share = TestProxy.HEAP.requests().share();
         byte[] large = Frames.opaqueResponse(0, (int) share.capacity());
         long before = share.used();
         try (ScriptedBroker broker = ScriptedBroker.responding(request -> {
@@ -196,26 +191,22 @@ class FilterLimitsTest extends AbstractFilteredRelayTest {
     }
 
     @Test
-    void the_response_to_a_batch_must_leave_memory_for_the_data_that_the_filter_adds() throws Exception {
-        long halfOfShare = HeapShare.of(HeapOwner.RESPONSES).capacity() / 2;
-        ListedGroup group = new ListedGroup().setGroupId("x".repeat(30_000));
-        ListGroupsResponseData large = new ListGroupsResponseData()
-                .setThrottleTimeMs(1331)
-                .setGroups(Collections.nCopies((int) (halfOfShare / 4 / 30_000), group));
-        try (ScriptedBroker broker = ScriptedBroker.responding(request -> request.apiKey() == ApiKeys.LIST_GROUPS.id
-                        ? Frames.response(4, request.correlationId(), large)
-                        : respond(request));
-                TestProxy proxy = TestProxy.of(
-                        broker,
-                        heartbeats((request, call) -> call.<ListGroupsResponseData>sendBatchToBroker(
-                                        new ListGroupsRequestData(), (short) 4)
-                                .thenApply(groups -> new HeartbeatResponseData())
-                                .exceptionallyCompose(tooLarge -> queryBroker(call))));
+    void what_a_filter_reserves_is_bounded_and_released_with_its_response() throws Exception {
+        HeapShare share = TestProxy.HEAP.requests().share();
+        long before = share.used();
+        try (ScriptedBroker broker = ScriptedBroker.responding(AbstractFilteredRelayTest::respond);
+                TestProxy proxy = TestProxy.of(broker, slow());
                 Wire client = proxy.connect()) {
             client.send(heartbeat(1));
-            assertThat(Frames.readResponse(new HeartbeatResponseData(), VERSION, client.read())
-                            .throttleTimeMs())
-                    .isEqualTo(1331);
+            Call call = slowCall.get();
+
+            assertThat(call.tryReserve(share.capacity() / 2 + 1)).isFalse();
+            assertThat(call.tryReserve(share.capacity() / 2)).isTrue();
+            assertThat(call.tryReserve(share.capacity() / 2)).isFalse();
+
+            slowResponse.complete(new HeartbeatResponseData());
+            assertThat(errorOf(client.read())).isZero();
+            await().until(() -> share.used() == before);
         }
     }
 }

@@ -8,9 +8,12 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.handshake.ProxyProtocolPolicy;
 import dev.topoxy.core.limit.ClientLimits;
+import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.ProxyServer;
+import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
@@ -37,8 +40,12 @@ public final class TestProxy implements AutoCloseable {
     public static final int MAX_REQUEST_BYTES = 104_857_600;
 
     /** Default limits of the product. */
-    public static final ClientLimits LIMITS = new ClientLimits(
-            MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO, Duration.ZERO);
+    public static final ClientLimits LIMITS =
+            new ClientLimits(MAX_REQUEST_BYTES, 0, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
+
+    /** The heap of all proxies in this JVM. */
+    public static final RelayHeap HEAP = new RelayHeap(
+            HeapShare.ofBytes(200 << 20), new DecodeBudget(HeapShare.ofBytes(160 << 20)), HeapShare.ofBytes(1 << 20));
 
     /** Each test uses another cluster name, because log messages are limited per cluster. */
     private static final AtomicInteger clusters = new AtomicInteger();
@@ -107,14 +114,14 @@ public final class TestProxy implements AutoCloseable {
                                 ProxyProtocolPolicy.OFF),
                         cluster.upstream(),
                         cluster.maxConnections(),
-                        cluster.filters(),
+                        cluster.features(),
                         cluster.listener()));
     }
 
     private static TestProxy start(RelaySettings settings, ClusterSettings cluster, List<Integer> ports)
             throws IOException {
         TlsReloader reloader = new TlsReloader();
-        return new TestProxy(ProxyServer.start(settings, List.of(cluster), reloader), ports, reloader);
+        return new TestProxy(ProxyServer.start(settings, HEAP, List.of(cluster), reloader), ports, reloader);
     }
 
     private static String nextName() {

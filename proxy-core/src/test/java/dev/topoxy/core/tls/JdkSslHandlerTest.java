@@ -60,7 +60,7 @@ class JdkSslHandlerTest {
                                 ProxyProtocolPolicy.OFF),
                         cluster.upstream(),
                         cluster.maxConnections(),
-                        cluster.filters(),
+                        cluster.features(),
                         cluster.listener()));
         socket = TlsFixture.connect(fixture.context(), proxy.port(), "");
         socket.setTcpNoDelay(true);

@@ -2,7 +2,6 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.core.limit.HeapShareFullException;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
@@ -43,9 +42,6 @@ public final class GroupCatalog {
 
     /** Heap size of the references to an id in a list and in a sorted copy of it. */
     private static final int ID_BYTES = 24;
-
-    /** Heap for a description and for a response that is made from it, per byte of its stored form. */
-    private static final int HEAP_PER_JSON_BYTE = 6;
 
     /** Limits reading to one description at a time. Its memory size is unknown until it has been read. */
     private static final Object READING = new Object();
@@ -251,16 +247,10 @@ public final class GroupCatalog {
      * Returns the description of a version. May block while it is decompressed.
      *
      * @param memory reservation for the description
-     * @throws NotAvailableException if it cannot be decompressed, or if it is large and the admin port is throttled
+     * @throws NotAvailableException if it cannot be decompressed
      * @throws HeapShareFullException if there is too little memory for it
      */
     public StreamsGroupTopologyDescription description(DescriptionVersion version, HeapReservation memory) {
-        if (!Throttle.ofJvm()
-                .tryAcquire(
-                        "the admin port", HEAP_PER_JSON_BYTE * version.packed().jsonBytes())) {
-            throw new NotAvailableException(
-                    "Requests for large topologies are throttled. Try again in a moment, or raise -Xmx.", true);
-        }
         synchronized (READING) {
             StreamsGroupTopologyDescription description;
             try {

@@ -82,8 +82,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             request.setIncludeTopologyDescription(false);
         }
         boolean batch = leaveMemory && request.groupIds().size() > 1;
-        CompletableFuture<StreamsGroupDescribeResponseData> described =
-                batch ? call.sendBatchToBroker(request, version) : call.sendToBroker(request, version);
+        CompletableFuture<StreamsGroupDescribeResponseData> described = call.sendToBroker(request, version);
         return described.exceptionallyCompose(failure -> {
             boolean tooLarge = Errors.maybeUnwrapException(failure) instanceof CoordinatorLoadInProgressException;
             return tooLarge && request.groupIds().size() > 1

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description;
 
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.topology.SerializedDescription;
 import java.time.Duration;
 import java.util.Optional;
@@ -83,10 +82,6 @@ final class DescriptionLoader {
                             ? new CoordinatorLoadInProgressException(
                                     "Loading the other topology descriptions took too long. Try again for this group.")
                             : new TimeoutException("The plugin is too slow for so many groups."));
-        }
-        if (!Throttle.ofJvm().tryAcquire(client.principal(), client.clientAddress(), reservation(knownBytes))) {
-            return CompletableFuture.failedFuture(new CoordinatorLoadInProgressException(
-                    "The proxy is throttling requests for large topology descriptions. Try again."));
         }
         long reserved = knownBytes == 0 ? maxBytesPerLoad : reservation(knownBytes);
         CompletableFuture<Boolean> acquired = memory.acquire(reserved, maxWaitMs());

@@ -124,7 +124,7 @@ public final class TopologyDescriptionFilters implements Feature, AutoCloseable 
 
     /** Returns the filters for one connection. They share what they learn about the connection and its broker. */
     @Override
-    public List<Filter<?, ?>> create(ClientConnection connection) {
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
         return filters(connection, HeartbeatListener.NONE);
     }
 

@@ -5,8 +5,11 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.FilterChain;
+import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -28,16 +31,25 @@ public final class ScriptedConnection implements ClientConnection {
     public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
     private final StubBroker broker;
-    private final List<Filter<?, ?>> filters;
+    private final List<FilterChain> filters;
     private String clientId = "app-1";
+    private long heapPerRequest = Long.MAX_VALUE;
 
-    public ScriptedConnection(StubBroker broker, Feature factory) {
+    public ScriptedConnection(StubBroker broker, Feature features) {
         this.broker = broker;
-        this.filters = factory.create(this);
+        this.filters = FilterChain.of(
+                features.filters(this), new Observers(features.observers(this), HeapShare.unlimited(), header -> {
+                    throw new AssertionError("Nothing is relayed");
+                }));
     }
 
     public void clientId(String name) {
         this.clientId = name;
+    }
+
+    /** Limits what the filters can reserve while they handle one request. */
+    public void heapPerRequest(long bytes) {
+        heapPerRequest = bytes;
     }
 
     public Filter<?, ?> filter(ApiKeys api) {
@@ -120,6 +132,7 @@ public final class ScriptedConnection implements ClientConnection {
 
         private final ApiKeys api;
         private final short version;
+        private long freeHeap = heapPerRequest;
 
         ScriptedCall(ApiKeys api, short version) {
             this.api = api;
@@ -155,8 +168,12 @@ public final class ScriptedConnection implements ClientConnection {
         }
 
         @Override
-        public <R extends ApiMessage> CompletableFuture<R> sendBatchToBroker(ApiMessage request, short version) {
-            return sendToBroker(request, version);
+        public boolean tryReserve(long bytes) {
+            if (bytes > freeHeap) {
+                return false;
+            }
+            freeHeap -= bytes;
+            return true;
         }
     }
 }

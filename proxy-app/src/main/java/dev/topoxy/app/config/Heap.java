@@ -1,0 +1,50 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.core.limit.HeapShare;
+import java.util.List;
+
+/**
+ * The division of the heap. All shares together take half of it. The other half is for the program, for garbage, and for
+ * what is bounded by a number of threads and the size of their input.
+ *
+ * @param connections connections with their filters and pending requests
+ * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions
+ * @param observers copies of the frames that observers get
+ * @param groups groups, their members, waiting versions and problems
+ * @param store descriptions that are stored in memory, and the index of those in a directory or topic
+ * @param telemetry metrics that clients have reported, and their recent history
+ * @param admin requests to the admin port, and its caches
+ */
+public record Heap(
+        HeapShare connections,
+        HeapShare requests,
+        HeapShare observers,
+        HeapShare groups,
+        HeapShare store,
+        HeapShare telemetry,
+        HeapShare admin) {
+    /** Divides a heap of the given size in bytes. */
+    public static Heap of(long bytes) {
+        long percent = bytes / 100;
+        return new Heap(
+                new HeapShare(
+                        "connections",
+                        12 * percent,
+                        "New connections are closed, or replace those of clients that have not logged in"),
+                new HeapShare("requests", 16 * percent, "Large requests wait, or get a retriable error"),
+                new HeapShare("observers", percent, "Large requests are relayed, but not observed"),
+                new HeapShare("groups", 5 * percent, "Groups and members may be missing until their next heartbeat"),
+                new HeapShare("store", 6 * percent, "Descriptions of new groups are rejected"),
+                new HeapShare("telemetry", 4 * percent, "The metrics of some clients are missing"),
+                new HeapShare("admin", 6 * percent, "Large requests to the admin port get status 503"));
+    }
+
+    public List<HeapShare> shares() {
+        return List.of(connections, requests, observers, groups, store, telemetry, admin);
+    }
+
+    /** Returns the effect and the fix for each share that has been full during the last minute. */
+    public List<String> shortages() {
+        return shares().stream().flatMap(share -> share.shortage().stream()).toList();
+    }
+}

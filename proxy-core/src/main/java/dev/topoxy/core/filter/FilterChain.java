@@ -1,0 +1,128 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.wire.ApiVersionRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * The filters of one API on one connection, as one filter. A request passes them in order, and then goes to the broker
+ * under the eyes of the observers. The last filter decides about the versions and the size of requests.
+ */
+public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
+    private final List<Filter<ApiMessage, ApiMessage>> filters = new ArrayList<>(1);
+    private final Observers observers;
+
+    private FilterChain(Observers observers) {
+        this.observers = observers;
+    }
+
+    /** Returns one chain for each API that has filters. */
+    @SuppressWarnings("unchecked")
+    public static List<FilterChain> of(List<Filter<?, ?>> filters, Observers observers) {
+        Map<ApiKeys, FilterChain> chains = new LinkedHashMap<>();
+        for (Filter<?, ?> filter : filters) {
+            FilterChain chain = chains.computeIfAbsent(filter.apiKey(), api -> new FilterChain(observers));
+            chain.filters.add((Filter<ApiMessage, ApiMessage>) filter);
+        }
+        return List.copyOf(chains.values());
+    }
+
+    private Filter<ApiMessage, ApiMessage> last() {
+        return filters.get(filters.size() - 1);
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return last().apiKey();
+    }
+
+    @Override
+    public Optional<ApiVersionRange> offer(BrokerApis broker) {
+        return last().offer(broker);
+    }
+
+    @Override
+    public boolean isHandledByBroker(BrokerApis broker) {
+        return last().isHandledByBroker(broker);
+    }
+
+    @Override
+    public boolean intercepts(short version, int frameBytes) {
+        return last().intercepts(version, frameBytes);
+    }
+
+    @Override
+    public boolean accepts(short version, BrokerApis broker) {
+        return last().accepts(version, broker);
+    }
+
+    @Override
+    public int maxRequestBytes() {
+        return last().maxRequestBytes();
+    }
+
+    @Override
+    public CompletableFuture<ApiMessage> handle(ApiMessage request, Call call) {
+        return new Link(call, 0).proceed(request);
+    }
+
+    @Override
+    public CompletableFuture<ApiMessage> handleOversized(OversizedRequest request, Call call) {
+        return last().handleOversized(request, call);
+    }
+
+    /** A call as the filter before the one at index {@code next} sees it. */
+    private final class Link implements Call {
+        private final Call call;
+        private final int next;
+
+        Link(Call call, int next) {
+            this.call = call;
+            this.next = next;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
+            if (next < filters.size()) {
+                return (CompletableFuture<R>) filters.get(next).handle(request, new Link(call, next + 1));
+            }
+            return call.<R>proceed(request).thenApply(response -> {
+                observers.exchanged(apiKey(), request, response, context());
+                return response;
+            });
+        }
+
+        @Override
+        public short version() {
+            return call.version();
+        }
+
+        @Override
+        public ClientConnection connection() {
+            return call.connection();
+        }
+
+        @Override
+        public AuthorizableRequestContext context() {
+            return call.context();
+        }
+
+        @Override
+        public <R extends ApiMessage> CompletableFuture<R> sendToBroker(ApiMessage request, short version) {
+            return call.sendToBroker(request, version);
+        }
+
+        @Override
+        public boolean tryReserve(long bytes) {
+            return call.tryReserve(bytes);
+        }
+    }
+}

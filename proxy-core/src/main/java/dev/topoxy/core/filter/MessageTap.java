@@ -1,0 +1,99 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.wire.Messages;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Copies a relayed request and its response, and decodes them for message observers when both are complete. */
+final class MessageTap implements Tap {
+    /** The size up to which an exchange may be part of the memory that every connection has. Heartbeats are smaller. */
+    static final int SMALL_BYTES = 2048;
+
+    /** A growing buffer has up to twice the capacity that it needs. */
+    private static final int HEAP_PER_BYTE = 2;
+
+    /** Divisor of the share for the most that one exchange may use. */
+    private static final int LARGEST_PART = 4;
+
+    /** Gets the decoded exchange. */
+    interface Receiver {
+        void accept(RequestHeaderData header, ApiMessage request, ApiMessage response);
+    }
+
+    private final ApiKeys api;
+    private final HeapShare memory;
+    private final int freeBytes;
+    private final Receiver receiver;
+
+    /** The request, followed by the response. Null after the release. */
+    private @Nullable ByteBuf copy = Unpooled.buffer(0);
+
+    private int requestBytes;
+    private long reserved;
+
+    /**
+     * @param freeBytes the size up to which the exchange is not charged to the share
+     */
+    MessageTap(ApiKeys api, HeapShare memory, int freeBytes, Receiver receiver) {
+        this.api = api;
+        this.memory = memory;
+        this.freeBytes = freeBytes;
+        this.receiver = receiver;
+    }
+
+    @Override
+    public void request(ByteBuf bytes) {
+        requestBytes += bytes.readableBytes();
+        append(bytes);
+    }
+
+    @Override
+    public void response(ByteBuf bytes, boolean last) {
+        append(bytes);
+        ByteBuf both = copy;
+        if (last && both != null && (reserved == 0 || tryReserve(DecodeBudget.cost(both)))) {
+            ByteBuf sent = both.readSlice(requestBytes).skipBytes(Integer.BYTES);
+            RequestHeaderData header = Messages.readRequestHeader(api, sent);
+            short version = header.requestApiVersion();
+            receiver.accept(
+                    header,
+                    Messages.read(api.messageType.newRequest(), sent, version),
+                    Messages.readResponse(api, version, both.skipBytes(Integer.BYTES)));
+        }
+    }
+
+    private void append(ByteBuf bytes) {
+        ByteBuf both = copy;
+        if (both == null) {
+            return;
+        }
+        long total = (long) both.writerIndex() + bytes.readableBytes();
+        if (total <= freeBytes || tryReserve(HEAP_PER_BYTE * total - reserved)) {
+            both.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
+        }
+    }
+
+    /** Reserves more memory, or gives up the exchange. */
+    private boolean tryReserve(long bytes) {
+        if (reserved + bytes > memory.capacity() / LARGEST_PART || !memory.tryAcquireQuietly(bytes)) {
+            memory.reject(bytes);
+            release();
+            return false;
+        }
+        reserved += bytes;
+        return true;
+    }
+
+    @Override
+    public void release() {
+        copy = null;
+        memory.release(reserved);
+        reserved = 0;
+    }
+}
