@@ -118,8 +118,12 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     private Optional<TelemetryFilters> startTelemetry() {
         return config.telemetry()
-                .map(settings ->
-                        new TelemetryFilters(config.name(), settings, register(new TelemetryMetrics(config.name()))));
+                .map(settings -> new TelemetryFilters(
+                        config.name(),
+                        settings,
+                        heap.telemetry(),
+                        heap.groups(),
+                        register(new TelemetryMetrics(config.name()))));
     }
 
     private Fleet startFleet(GroupRegistry groups) {

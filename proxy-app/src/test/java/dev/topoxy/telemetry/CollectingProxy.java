@@ -53,6 +53,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private final Map<DropReason, AtomicLong> dropped = new ConcurrentHashMap<>();
     private final LongAdder stored = new LongAdder();
     private final TopologyDescriptionFilters topologies;
+    private final HeapShare share = HeapShare.ofBytes(20 << 20);
     private final TelemetryFilters telemetry;
     private final ProxyServer server;
 
@@ -65,8 +66,12 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 Optional.empty(),
                 PluginListener.NONE,
                 TopologyListener.NONE);
-        telemetry =
-                new TelemetryFilters("main", new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()), this);
+        telemetry = new TelemetryFilters(
+                "main",
+                new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),
+                share,
+                HeapShare.unlimited(),
+                this);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
                 new RelayHeap(HeapShare.unlimited(), new DecodeBudget(HeapShare.unlimited()), HeapShare.unlimited()),
@@ -84,6 +89,11 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 telemetry.factory(topologies.groups()::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
+    }
+
+    /** Returns the heap that the metrics use, in bytes. */
+    long heapUsed() {
+        return share.used();
     }
 
     LiveMetrics metrics() {

@@ -5,8 +5,6 @@ import static dev.topoxy.testkit.RawReporter.encode;
 import static dev.topoxy.testkit.RawReporter.metric;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.DropReason;
 import dev.topoxy.testkit.KafkaBroker;
@@ -189,7 +187,7 @@ class HostileMetricsIT {
             victim.push(report("victim", "member"));
             awaitCounts(proxy, 1, 0);
             List<ApplicationMetrics.Total> totals = proxy.metrics().totals("victim");
-            long usedBefore = HeapShare.of(HeapOwner.TELEMETRY).used();
+            long usedBefore = proxy.heapUsed();
 
             RawReporter hostile = new RawReporter(client);
             Metric emptyPoints = metric(RECORDS, Collections.nCopies(500_000, NumberDataPoint.getDefaultInstance()));
@@ -203,7 +201,7 @@ class HostileMetricsIT {
 
             await(() -> assertThat(proxy.dropped(DropReason.TOO_LARGE)).isEqualTo(2));
             assertThat(proxy.dropped(DropReason.MALFORMED)).isPositive();
-            assertThat(HeapShare.of(HeapOwner.TELEMETRY).used() - usedBefore).isLessThan(200_000);
+            assertThat(proxy.heapUsed() - usedBefore).isLessThan(200_000);
             assertThat(proxy.metrics().totals("victim")).isNotEmpty().isEqualTo(totals);
         }
     }

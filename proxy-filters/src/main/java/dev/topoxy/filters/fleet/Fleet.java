@@ -2,7 +2,6 @@ package dev.topoxy.filters.fleet;
 
 import dev.topoxy.core.limit.BoundedInput;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -144,7 +143,7 @@ public final class Fleet implements AutoCloseable {
                 groups,
                 Optional.empty(),
                 Duration.ZERO,
-                HeapShare.of(HeapOwner.TELEMETRY),
+                HeapShare.ofBytes(0),
                 System::nanoTime,
                 InstantSource.system());
     }

@@ -2,7 +2,6 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.HeartbeatListener;
 import dev.topoxy.filters.support.HttpSender;
@@ -18,28 +17,32 @@ public final class TelemetryFilters implements AutoCloseable {
 
     private final Telemetry telemetry;
     private final Duration interval;
+    private final HeapShare groupsShare;
     private final VerifiedClients clients;
 
-    public TelemetryFilters(String clusterName, TelemetrySettings settings, TelemetryListener listener) {
+    /**
+     * Creates the filters of a cluster that has no metrics yet.
+     *
+     * @param metricsShare heap share for the metrics
+     * @param groupsShare heap share for the clients that may report
+     */
+    public TelemetryFilters(
+            String clusterName,
+            TelemetrySettings settings,
+            HeapShare metricsShare,
+            HeapShare groupsShare,
+            TelemetryListener listener) {
+        this.groupsShare = groupsShare;
         this.interval = settings.interval();
-        this.clients = new VerifiedClients(interval, HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
+        this.clients = new VerifiedClients(interval, groupsShare, System::nanoTime);
         this.telemetry = new Telemetry(
                 new Subscription(settings),
                 new MetricsCollector(
-                        clusterName,
-                        settings.interval(),
-                        LINGER,
-                        HeapShare.of(HeapOwner.TELEMETRY),
-                        listener,
-                        System::nanoTime),
+                        clusterName, settings.interval(), LINGER, metricsShare, listener, System::nanoTime),
                 settings.otlp()
-                        .map(otlp -> new OtlpForwarder(
-                                clusterName,
-                                otlp,
-                                HttpSender.RETRY_BACKOFF,
-                                HeapShare.of(HeapOwner.TELEMETRY),
-                                listener)),
-                HeapShare.of(HeapOwner.TELEMETRY),
+                        .map(otlp ->
+                                new OtlpForwarder(clusterName, otlp, HttpSender.RETRY_BACKOFF, metricsShare, listener)),
+                metricsShare,
                 listener,
                 System::nanoTime);
     }
@@ -49,8 +52,7 @@ public final class TelemetryFilters implements AutoCloseable {
      * {@link #heartbeatListener} or {@link #streamsHeartbeatFactory} is used as well.
      */
     public Feature factory(KnownMembers members) {
-        ReportAuthorizer authorizer =
-                new ReportAuthorizer(clients, members, HeapShare.of(HeapOwner.GROUPS), telemetry.nanoTime());
+        ReportAuthorizer authorizer = new ReportAuthorizer(clients, members, groupsShare, telemetry.nanoTime());
         return connection -> List.of(
                 new SubscriptionFilter(connection, telemetry.subscription()),
                 new PushTelemetryFilter(connection, telemetry, authorizer),
