@@ -40,7 +40,7 @@ RUN { printf -- '-Dtopoxy.home=/opt/topoxy\n-Djava.library.path=/opt/topoxy/lib/
       find /opt/topoxy/lib -maxdepth 1 -name '*.jar' | sort | paste -sd: -; } > /tmp/java-options \
     && /opt/java/bin/java -XX:+UnlockDiagnosticVMOptions -XX:+IgnoreUnrecognizedVMOptions -XX:-AOTRecordTraining \
         -XX:AOTMode=record -XX:AOTConfiguration=/tmp/seen -Xlog:disable \
-        @/tmp/java-options dev.topoxy.app.CdsTrainingRun \
+        @/tmp/java-options dev.topoxy.app.startup.CdsTrainingRun \
     && /opt/java/bin/java -XX:AOTMode=create -XX:AOTConfiguration=/tmp/seen -XX:AOTCache=lib/topoxy.aot -Xlog:disable \
         @/tmp/java-options \
     && { printf -- '-XX:AOTCache=/opt/topoxy/lib/topoxy.aot\n-Xlog:aot=off\n-Xlog:cds=off\n'; cat /tmp/java-options; \

@@ -9,6 +9,10 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.logging.LogbackProvider;
+import dev.topoxy.app.startup.ConfigFile;
+import dev.topoxy.app.startup.ProcessSignals;
+import dev.topoxy.app.startup.RunningProxy;
+import dev.topoxy.app.startup.Summary;
 import dev.topoxy.core.server.ClassPreloader;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
@@ -108,7 +112,7 @@ public final class Topoxy {
     }
 
     /** Returns the version in the manifest of the JAR file, or {@code development} without a JAR file. */
-    static String version() {
+    public static String version() {
         return Optional.ofNullable(Topoxy.class.getPackage().getImplementationVersion())
                 .orElse("development");
     }

@@ -1,4 +1,4 @@
-/** The program. Starts and stops the relay, its filters and the admin server. */
+/** The entry point of the program, which runs the proxy or one of the commands. */
 @NullMarked
 package dev.topoxy.app;
 

@@ -98,7 +98,7 @@ class LauncherTest {
                 .orElseThrow()
                 .substring(option.length());
         assertThat(training.text().lines())
-                .contains("dev.topoxy.app.CdsTrainingRun")
+                .contains("dev.topoxy.app.startup.CdsTrainingRun")
                 .doesNotContain("ignored");
         assertThat(training.exitCode()).isZero();
         Files.writeString(Path.of(archive), "x");

@@ -225,8 +225,9 @@ class ReloadIT {
             }
         }
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(LiveObjects.count(proxy.jvm()).of("dev.topoxy.app.ClusterFeatures"))
-                        .isEqualTo(2));
+                .untilAsserted(
+                        () -> assertThat(LiveObjects.count(proxy.jvm()).of("dev.topoxy.app.startup.ClusterFeatures"))
+                                .isEqualTo(2));
         assertThat(Scrape.of(admin).lines()).doesNotHaveDuplicates();
     }
 

@@ -1,4 +1,4 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
 import dev.topoxy.app.admin.Health;
 import dev.topoxy.app.config.ClusterConfig;

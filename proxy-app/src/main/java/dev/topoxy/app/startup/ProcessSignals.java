@@ -1,5 +1,6 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
+import dev.topoxy.app.Topoxy;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * signals while they run. {@code sun.misc.Signal} is accessed by reflection, because its compiler warning cannot be
  * suppressed.
  */
-final class ProcessSignals implements AutoCloseable {
+public final class ProcessSignals implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
 
@@ -30,7 +31,7 @@ final class ProcessSignals implements AutoCloseable {
     private static final Map<String, Integer> NUMBERS = Map.of("TERM", 15, "INT", 2);
 
     /** What a signal requests. */
-    enum Request {
+    public enum Request {
         STOP,
         RELOAD
     }
@@ -46,7 +47,7 @@ final class ProcessSignals implements AutoCloseable {
      *
      * @param reloadable whether to handle SIGHUP, which otherwise ends the process
      */
-    static ProcessSignals listen(boolean reloadable) {
+    public static ProcessSignals listen(boolean reloadable) {
         ProcessSignals signals = new ProcessSignals();
         for (String name : reloadable ? List.of("TERM", "INT", "HUP") : List.of("TERM", "INT")) {
             try {
@@ -95,12 +96,12 @@ final class ProcessSignals implements AutoCloseable {
     }
 
     /** Waits for a signal. */
-    Request await() throws InterruptedException {
+    public Request await() throws InterruptedException {
         return requests.take();
     }
 
     /** Waits for a signal until the timeout expires. */
-    Optional<Request> await(Duration timeout) throws InterruptedException {
+    public Optional<Request> await(Duration timeout) throws InterruptedException {
         return Optional.ofNullable(requests.poll(timeout.toMillis(), TimeUnit.MILLISECONDS));
     }
 

@@ -1,5 +1,6 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
+import dev.topoxy.app.Topoxy;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,6 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
+import dev.topoxy.app.Topoxy;
 import dev.topoxy.app.admin.Admin;
 import dev.topoxy.app.admin.AdminPort;
 import dev.topoxy.app.admin.Health;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The running proxy: the relay, the filters of each cluster and the admin server. All methods must be called by the same
  * thread.
  */
-final class RunningProxy implements AutoCloseable {
+public final class RunningProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
 
     /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
@@ -81,7 +82,7 @@ final class RunningProxy implements AutoCloseable {
      * @throws IOException if the proxy cannot start; the message can be shown to the user
      * @throws PluginLoadException if a plugin cannot be used; the message can be shown to the user
      */
-    static RunningProxy start(ProxyConfig config) throws IOException, PluginLoadException {
+    public static RunningProxy start(ProxyConfig config) throws IOException, PluginLoadException {
         log.info("topoxy {} on Java {}", Topoxy.version(), Runtime.version());
         RunningProxy proxy = new RunningProxy(config);
         try {
@@ -202,7 +203,7 @@ final class RunningProxy implements AutoCloseable {
      * Applies a changed configuration file. If the file is invalid or cannot be applied, the proxy logs the reason and
      * continues with the previous configuration.
      */
-    void reload(ConfigFile file) {
+    public void reload(ConfigFile file) {
         read(file, List.of());
     }
 
@@ -210,7 +211,7 @@ final class RunningProxy implements AutoCloseable {
      * Tries again if the last change has failed, because a file that the configuration names may have appeared, or a
      * port may be free now. Called regularly.
      */
-    void retry(ConfigFile file) {
+    public void retry(ConfigFile file) {
         if (System.nanoTime() - lastAttemptNanos < RETRY.toNanos()) {
             return;
         }
@@ -313,7 +314,7 @@ final class RunningProxy implements AutoCloseable {
     }
 
     /** Closes all connections gracefully. Returns when none is left, or soon after the configured deadline. */
-    void drain() throws InterruptedException {
+    public void drain() throws InterruptedException {
         health.draining();
         server.orElseThrow().drain(current.drain());
     }

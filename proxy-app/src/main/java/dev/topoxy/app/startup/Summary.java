@@ -1,4 +1,4 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ProxyConfig;
@@ -15,11 +15,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Summarizes a configuration in sentences, for the log at startup and for {@code --check}. */
-final class Summary {
+public final class Summary {
 
     private Summary() {}
 
-    static List<String> of(ProxyConfig config) {
+    public static List<String> of(ProxyConfig config) {
         List<String> sentences =
                 new ArrayList<>(config.clusters().stream().map(Summary::of).toList());
         config.admin()

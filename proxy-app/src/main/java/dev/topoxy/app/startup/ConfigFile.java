@@ -1,4 +1,4 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** The configuration file of a running proxy. Not thread-safe. */
-final class ConfigFile {
+public final class ConfigFile {
 
     /** Time between two calls of {@link #hasChanged}. */
-    static final Duration INTERVAL = Duration.ofSeconds(1);
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Path path;
     private final ConfigLoader loader;
@@ -25,14 +25,14 @@ final class ConfigFile {
      *
      * @param loader loader for a changed file
      */
-    ConfigFile(Path path, ConfigLoader loader) {
+    public ConfigFile(Path path, ConfigLoader loader) {
         this.path = path;
         this.loader = loader;
         this.changes = new FileChanges(List.of(path));
     }
 
     /** Returns whether the file has changed since it was read, and is not being written any more. */
-    boolean hasChanged() {
+    public boolean hasChanged() {
         return changes.detect();
     }
 

@@ -1,4 +1,4 @@
-package dev.topoxy.app;
+package dev.topoxy.app.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
