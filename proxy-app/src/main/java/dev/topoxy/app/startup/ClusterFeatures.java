@@ -1,6 +1,6 @@
 package dev.topoxy.app.startup;
 
-import dev.topoxy.app.admin.Health;
+import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.DeploymentMetrics;

@@ -1,13 +1,13 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.Topoxy;
-import dev.topoxy.app.admin.Admin;
-import dev.topoxy.app.admin.AdminPort;
-import dev.topoxy.app.admin.Health;
+import dev.topoxy.app.api.Admin;
+import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.http.AdminPort;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.Metrics;

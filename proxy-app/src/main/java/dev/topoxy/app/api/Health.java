@@ -1,0 +1,144 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.http.AccessControl;
+import dev.topoxy.app.http.AdminResponse;
+import dev.topoxy.app.http.Route;
+import dev.topoxy.app.json.Json;
+import dev.topoxy.app.metrics.Metric;
+import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.Samples;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/**
+ * Reports whether the proxy can serve clients, and what does not work. A load balancer stops using a proxy that is not
+ * ready. Readiness therefore depends only on conditions without which the relay cannot work. Thread-safe.
+ */
+public final class Health implements MetricSource {
+
+    /** The effect of a failed condition. */
+    private enum Effect {
+        NOT_READY,
+        /** The proxy still serves clients of other clusters. */
+        NOT_READY_IF_ALL_FAIL,
+        DEGRADED
+    }
+
+    /**
+     * A condition for normal operation.
+     *
+     * @param name machine-readable name
+     * @param failure returns the problem as a sentence, or empty while the condition is met
+     */
+    private record Condition(String name, Effect effect, Supplier<Optional<String>> failure) {}
+
+    /** The result of checking a condition. */
+    private record Finding(Condition condition, Optional<String> failure) {}
+
+    private final List<Condition> conditions = new CopyOnWriteArrayList<>();
+    private volatile boolean listening;
+    private volatile boolean draining;
+
+    public Health() {
+        add(
+                "listeners",
+                Effect.NOT_READY,
+                () -> listening ? Optional.empty() : Optional.of("Not all listeners are bound yet."));
+        add("draining", Effect.NOT_READY, () -> draining ? Optional.of("The proxy is stopping.") : Optional.empty());
+    }
+
+    /**
+     * Adds the brokers of a cluster. The proxy is ready while the brokers of at least one cluster are reachable.
+     *
+     * @param failure returns the problem as a sentence, or empty if there is none; must not block
+     */
+    public void addBrokers(String name, Supplier<Optional<String>> failure) {
+        add(name, Effect.NOT_READY_IF_ALL_FAIL, failure);
+    }
+
+    /**
+     * Adds a condition that is not required to serve clients.
+     *
+     * @param failure returns the problem as a sentence, or empty if there is none; must not block
+     */
+    public void addOptional(String name, Supplier<Optional<String>> failure) {
+        add(name, Effect.DEGRADED, failure);
+    }
+
+    /** Removes a condition, if it exists. */
+    public void remove(String name) {
+        conditions.removeIf(condition -> condition.name.equals(name));
+    }
+
+    private void add(String name, Effect effect, Supplier<Optional<String>> failure) {
+        conditions.add(new Condition(name, effect, failure));
+    }
+
+    /** Records that all listeners are bound. */
+    public void listening() {
+        listening = true;
+    }
+
+    /** Records that the proxy should not receive new connections from now on. */
+    public void draining() {
+        draining = true;
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.quick(
+                        "/livez", AccessControl.Access.HEALTH, (request, arguments) -> status(200, "alive", List.of())),
+                Route.quick(
+                        "/startupz",
+                        AccessControl.Access.HEALTH,
+                        (request, arguments) ->
+                                listening ? status(200, "started", List.of()) : status(503, "starting", List.of())),
+                Route.quick("/readyz", AccessControl.Access.HEALTH, (request, arguments) -> readiness()));
+    }
+
+    private AdminResponse readiness() {
+        List<Finding> findings = findings();
+        boolean ready = isReady(findings);
+        boolean degraded = findings.stream().anyMatch(finding -> finding.failure.isPresent());
+        return status(
+                ready ? 200 : 503,
+                ready ? (degraded ? "degraded" : "ready") : "not ready",
+                findings.stream()
+                        .map(finding -> Json.object()
+                                .with("condition", finding.condition.name)
+                                .with("ok", finding.failure.isEmpty())
+                                .with("failure", finding.failure))
+                        .toList());
+    }
+
+    private List<Finding> findings() {
+        return conditions.stream()
+                .map(condition -> new Finding(condition, condition.failure.get()))
+                .toList();
+    }
+
+    private static boolean isReady(List<Finding> findings) {
+        List<Finding> brokers = findings.stream()
+                .filter(finding -> finding.condition.effect == Effect.NOT_READY_IF_ALL_FAIL)
+                .toList();
+        return findings.stream()
+                        .filter(finding -> finding.condition.effect == Effect.NOT_READY)
+                        .allMatch(finding -> finding.failure.isEmpty())
+                && (brokers.isEmpty() || brokers.stream().anyMatch(finding -> finding.failure.isEmpty()));
+    }
+
+    private static AdminResponse status(int status, String text, List<Json.Members> conditions) {
+        Json.Members body = Json.object().with("status", text);
+        if (!conditions.isEmpty()) {
+            body.with("conditions", conditions);
+        }
+        return AdminResponse.uncached(status, AdminResponse.JSON, Json.text(body));
+    }
+
+    @Override
+    public void collect(Samples out) {
+        out.add(Metric.READY, isReady(findings()) ? 1 : 0);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.http.AccessControl;
+import dev.topoxy.app.http.AdminResponse;
+import dev.topoxy.app.http.NotFoundException;
+import dev.topoxy.app.http.Route;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** Serves the files of the web page from the JAR file. */
+final class PageFiles {
+
+    private static final String DIRECTORY = "/dev/topoxy/page/";
+
+    /** A file name without slashes, so that no request can leave its folder. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z-]*(\\.[a-z]+)*\\.js");
+
+    private static final Map<String, String> TYPES = Map.of(
+            "html",
+            "text/html; charset=utf-8",
+            "js",
+            "text/javascript; charset=utf-8",
+            "json",
+            AdminResponse.JSON,
+            "svg",
+            AdminResponse.SVG);
+
+    /** The style sheets in the order of the cascade. The page appears sooner if they are sent in one response. */
+    private static final List<String> STYLES = List.of(
+            "styles/tokens.css",
+            "styles/base.css",
+            "styles/overview.css",
+            "styles/topology.css",
+            "styles/drawing.css",
+            "styles/members.css",
+            "styles/versions.css",
+            "vendor/uplot/uPlot.min.css");
+
+    private PageFiles() {}
+
+    /**
+     * Returns the routes.
+     *
+     * @param drawingExpected called whenever a browser loads the view that shows drawings
+     */
+    static List<Route> routes(Runnable drawingExpected) {
+        return List.of(
+                Route.get("/views/application.js", AccessControl.Access.PAGE, (request, arguments) -> {
+                    drawingExpected.run();
+                    return response("views/application.js");
+                }),
+                Route.get("/styles.css", AccessControl.Access.PAGE, (request, arguments) -> styles()),
+                file("/", "index.html"),
+                file("/app.js", "app.js"),
+                file("/favicon.svg", "favicon.svg"),
+                file("/api/v1/openapi.json", "openapi.json"),
+                folder("components"),
+                folder("components/drawing"),
+                folder("lib"),
+                folder("vendor/preact"),
+                folder("vendor/uplot"),
+                folder("views"));
+    }
+
+    private static Route file(String path, String name) {
+        return Route.get(path, AccessControl.Access.PAGE, (request, arguments) -> response(name));
+    }
+
+    private static Route folder(String folder) {
+        return Route.get("/" + folder + "/{file}", AccessControl.Access.PAGE, (request, arguments) -> {
+            String name = arguments.get(0);
+            if (!NAME.matcher(name).matches()) {
+                throw new NotFoundException("The page has no such file.");
+            }
+            return response(folder + "/" + name);
+        });
+    }
+
+    private static AdminResponse styles() {
+        return AdminResponse.ok("text/css; charset=utf-8", out -> STYLES.forEach(file -> out.append(read(file))));
+    }
+
+    private static AdminResponse response(String file) {
+        String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));
+        return AdminResponse.ok(type, out -> out.append(read(file)));
+    }
+
+    private static byte[] read(String file) {
+        try (InputStream in = PageFiles.class.getResourceAsStream(DIRECTORY + file)) {
+            if (in == null) {
+                throw new NotFoundException("The page has no such file.");
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.topoxy.app.http;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The open connections of the admin port. A new connection is always accepted. If there are too many, another one is
+ * closed, so no client can block health checks. Must be used only on the event loop of the admin port.
+ */
+final class AdminConnections {
+
+    private static final int MAX_OPEN = 128;
+
+    /** Time to read a response. Slower clients are disconnected when memory is low. */
+    private static final long MAX_READ_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final Set<Connection> open = new HashSet<>();
+    private final RateLimitedLog warnings;
+
+    AdminConnections(RateLimitedLog warnings) {
+        this.warnings = warnings;
+    }
+
+    /** An open connection. */
+    static final class Connection {
+        private final Channel channel;
+        private final InetAddress address;
+        private long usedNanos = System.nanoTime();
+        private boolean authenticated;
+        private boolean responding;
+
+        private Connection(Channel channel) {
+            this.channel = channel;
+            SocketAddress remote = channel.remoteAddress();
+            this.address =
+                    remote instanceof InetSocketAddress client ? client.getAddress() : InetAddress.getLoopbackAddress();
+        }
+
+        /**
+         * Records that a complete request has arrived.
+         *
+         * @param withToken whether the request contains the token of the server
+         */
+        void requested(boolean withToken) {
+            usedNanos = System.nanoTime();
+            authenticated = withToken;
+        }
+
+        /** Records that a response is being sent, until {@link #responded} is called. */
+        void responding() {
+            usedNanos = System.nanoTime();
+            responding = true;
+        }
+
+        void responded() {
+            responding = false;
+        }
+    }
+
+    /** Adds a new connection, and removes it when it is closed. */
+    Connection add(Channel channel) {
+        if (open.size() >= MAX_OPEN) {
+            closeLeastImportant();
+        }
+        Connection connection = new Connection(channel);
+        open.add(connection);
+        channel.closeFuture().addListener(closed -> open.remove(connection));
+        return connection;
+    }
+
+    /**
+     * Closes one connection. Connections with the token are closed last. Among the others, the client with the most
+     * connections loses the least recently used one.
+     */
+    private void closeLeastImportant() {
+        long now = System.nanoTime();
+        Map<InetAddress, Integer> byAddress = new HashMap<>();
+        open.forEach(connection -> byAddress.merge(connection.address, 1, Integer::sum));
+        open.stream()
+                .min(Comparator.comparing((Connection connection) -> connection.authenticated)
+                        .thenComparing(connection -> -byAddress.getOrDefault(connection.address, 0))
+                        .thenComparing(connection -> connection.usedNanos - now))
+                .ifPresent(connection -> {
+                    warnings.warn(
+                            "full",
+                            "The admin port has {} connections. Closed one from {} to accept another one.",
+                            open.size(),
+                            connection.address.getHostAddress());
+                    connection.channel.close();
+                });
+    }
+
+    /** Closes the connections of slow readers to free memory for other responses. */
+    void closeSlowReaders() {
+        long now = System.nanoTime();
+        open.stream()
+                .filter(connection -> connection.responding && now - connection.usedNanos > MAX_READ_NANOS)
+                .toList()
+                .forEach(connection -> connection.channel.close());
+    }
+
+    void closeAll() {
+        List.copyOf(open).forEach(connection -> connection.channel.close());
+    }
+}

@@ -1,0 +1,15 @@
+package dev.topoxy.app.http;
+
+import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.tls.ServerTls;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Address, TLS settings and timeout of the admin server.
+ *
+ * @param tls TLS settings; empty for plain HTTP
+ * @param timeout timeout for the TLS handshake and the first complete request together, and for each later request
+ *     from its first byte
+ */
+public record AdminPort(HostPort address, Optional<ServerTls> tls, Duration timeout) {}

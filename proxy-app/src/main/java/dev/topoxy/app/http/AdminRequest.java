@@ -1,0 +1,112 @@
+package dev.topoxy.app.http;
+
+import dev.topoxy.core.limit.HeapReservation;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An HTTP request for an endpoint.
+ *
+ * @param method HTTP method, with GET instead of HEAD
+ * @param path decoded segments of the path, which may contain any characters, including slashes
+ * @param crossOrigin whether a browser sent the request for a page of another origin
+ * @param body content of at most a few kilobytes
+ * @param memory reservation for handling the request and for the response; released when the response has been sent
+ */
+public record AdminRequest(
+        String method,
+        List<String> path,
+        Map<String, List<String>> query,
+        Optional<String> host,
+        Optional<String> authorization,
+        Optional<String> ifNoneMatch,
+        boolean crossOrigin,
+        String body,
+        HeapReservation memory) {
+
+    /**
+     * Parses a request. The caller keeps ownership of the message.
+     *
+     * @throws IllegalArgumentException if the path or query is not encoded correctly
+     */
+    static AdminRequest of(FullHttpRequest http, HeapReservation memory) {
+        QueryStringDecoder uri = new QueryStringDecoder(http.uri(), StandardCharsets.UTF_8, true, 64);
+        String method = http.method().name();
+        return new AdminRequest(
+                method.equals("HEAD") ? "GET" : method,
+                parts(uri.rawPath()),
+                uri.parameters(),
+                Optional.ofNullable(http.headers().get(HttpHeaderNames.HOST)),
+                Optional.ofNullable(http.headers().get(HttpHeaderNames.AUTHORIZATION)),
+                Optional.ofNullable(http.headers().get(HttpHeaderNames.IF_NONE_MATCH)),
+                isCrossOrigin(http.headers()),
+                http.content().toString(StandardCharsets.UTF_8),
+                memory);
+    }
+
+    /**
+     * Returns this request for another response.
+     *
+     * @param knownTag ETag of the last response
+     * @param newMemory reservation for the next response
+     */
+    AdminRequest again(Optional<String> knownTag, HeapReservation newMemory) {
+        return new AdminRequest(method, path, query, host, authorization, knownTag, crossOrigin, body, newMemory);
+    }
+
+    private static List<String> parts(String rawPath) {
+        String path = rawPath.startsWith("/") ? rawPath.substring(1) : rawPath;
+        if (path.isEmpty()) {
+            return List.of();
+        }
+        return Arrays.stream(path.split("/", -1))
+                // URLDecoder decodes a plus sign as a space, which is correct only in a query.
+                .map(part -> URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    /**
+     * Returns whether a browser sent the request for a page of another origin. Other ports of this host are other
+     * origins. Browsers send Sec-Fetch-Site only to loopback addresses and over TLS. They send Origin with every
+     * request that may change something.
+     */
+    private static boolean isCrossOrigin(HttpHeaders headers) {
+        String site = headers.get("Sec-Fetch-Site", "none");
+        String origin = headers.get(HttpHeaderNames.ORIGIN);
+        String host = headers.get(HttpHeaderNames.HOST, "");
+        boolean ownOrigin = origin == null
+                || origin.equalsIgnoreCase("http://" + host)
+                || origin.equalsIgnoreCase("https://" + host);
+        return !ownOrigin || !(site.equals("none") || site.equals("same-origin"));
+    }
+
+    /** Returns a query parameter, or empty if it is absent or has no value. */
+    public Optional<String> parameter(String name) {
+        return Optional.ofNullable(query.get(name)).map(values -> values.get(0)).filter(value -> !value.isEmpty());
+    }
+
+    /** Returns a numeric query parameter. */
+    public int number(String name, int defaultValue, int min, int max) {
+        Optional<String> text = parameter(name);
+        if (text.isEmpty()) {
+            return defaultValue;
+        }
+        try {
+            int value = Integer.parseInt(text.get());
+            if (value >= min && value <= max) {
+                return value;
+            }
+        } catch (NumberFormatException e) {
+            // Reported below.
+        }
+        throw new BadRequestException(name + " must be a number from " + min + " to " + max + ".");
+    }
+}

@@ -1,0 +1,141 @@
+package dev.topoxy.app.api;
+
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.http.AdminPorts;
+import dev.topoxy.app.http.AdminServer;
+import dev.topoxy.app.http.Route;
+import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.TopologySummaryCache;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.testkit.ReportedMetrics;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.Topologies;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Starts an admin server with the API of one cluster, {@code main}, which has a memory store. */
+abstract class AbstractApiTest {
+
+    static final String HOSTILE = "../<img src=x onerror=alert(1)>/\u202e\ud83d\ude00 %2F?#";
+    static final ObjectMapper MAPPER = new ObjectMapper();
+
+    final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
+    final HttpClient http = HttpClient.newHttpClient();
+    private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.of(HeapOwner.STORE));
+    final GroupRegistry registry = new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
+    Optional<AdminServer> server = Optional.empty();
+    volatile Optional<Deployment> deployment = Optional.empty();
+    volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
+
+    @BeforeEach
+    void start() throws IOException {
+        store.configure(Map.of());
+        serve(store);
+    }
+
+    void serve(TopologyHistory history) throws IOException {
+        GroupCatalog catalog = new GroupCatalog(
+                "main",
+                registry,
+                Optional.of(history),
+                name -> deployment,
+                name -> allowedChanges,
+                new TopologySummaryCache(AdminPorts.share()),
+                InstantSource.system());
+        List<Route> routes = new ArrayList<>(GroupApi.all(List.of(catalog), new Drawings()));
+        routes.addAll(ApplicationApi.routes(List.of(new Applications(
+                catalog, Fleet.of(registry), new ReportedMetrics("orders"), () -> ReportedMetrics.NOW))));
+        routes.addAll(LogApi.routes());
+        routes.addAll(PageFiles.routes(() -> {}));
+        routes.addAll(new Health().routes());
+        AdminConfig config = new AdminConfig(
+                Optional.of(listen), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
+        server = Optional.of(AdminServer.start(config, AdminPorts.plain(listen), AdminPorts.share(), routes));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        server.ifPresent(AdminServer::close);
+        store.close();
+    }
+
+    void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
+        store.setTopology(ANONYMOUS_PUSH, group, id, description).get();
+    }
+
+    /** Rejects a version, and returns its digest when the history has it. */
+    String reject(String group, StreamsGroupTopologyDescription description, String reason) {
+        var rejected = new RejectedVersion(
+                DescriptionVersion.pushed(ANONYMOUS_PUSH, Uuid.ZERO_UUID, description, Instant.now()), reason);
+        store.addRejected(group, rejected);
+        assertThat(store.document(group).orElseThrow().rejected()).contains(rejected);
+        return rejected.version().digest();
+    }
+
+    void pushOrders() throws Exception {
+        push(
+                "orders",
+                new Uuid(1, 1),
+                Described.pushed(
+                        Topologies.orders(Topologies.Topics.withPrefix("p-")).describe()));
+    }
+
+    HttpResponse<String> get(String path) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + listen + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    JsonNode json(String path) throws Exception {
+        HttpResponse<String> response = get(path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return MAPPER.readTree(response.body());
+    }
+
+    static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    static List<String> texts(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false)
+                .map(JsonNode::textValue)
+                .toList();
+    }
+
+    static String groupPath(String group) {
+        return "/api/v1/clusters/main/groups/" + encoded(group);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.topoxy.app.api;
+
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/** Tests the comparison of two versions or two groups. */
+class DiffApiTest extends AbstractApiTest {
+
+    @Test
+    void any_two_descriptions_of_the_history_are_compared() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        push("g", new Uuid(1, 2), Described.small("in", "p", "renamed", "out"));
+        push("g", new Uuid(1, 3), Described.small("other", "p", "renamed", "out"));
+        JsonNode versions = json(groupPath("g") + "/history").get("versions");
+        assertThat(versions).hasSize(3);
+        JsonNode newest = json(groupPath("g") + "/diff");
+        assertThat(texts(newest.get("consequences"))).anyMatch(text -> text.contains("other"));
+        JsonNode whole = json(groupPath("g") + "/diff?from=" + new Uuid(1, 1) + "&to=" + new Uuid(1, 3));
+        assertThat(whole.get("text").textValue()).contains("LOSS: ", "renamed");
+        assertThat(get(groupPath("g") + "/diff.txt?from=" + new Uuid(1, 1)).body())
+                .contains("LOSS: ");
+        JsonNode drawing = json(groupPath("g") + "/drawing/diff?from=1&to=3");
+        assertThat(drawing).isEqualTo(json(groupPath("g") + "/drawing/diff?from=" + new Uuid(1, 1)));
+        assertThat(drawing.get("shapes").findValuesAsText("change")).contains("changed");
+        assertThat(get(groupPath("g") + "/diff?from=" + new Uuid(9, 9)).statusCode())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void a_version_that_waits_to_be_deployed_is_compared_by_its_number() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        assertThat(get(groupPath("g") + "/drawing/diff?to=2").statusCode()).isEqualTo(404);
+        deployment = Optional.of(new Deployment(
+                "g",
+                Deployment.State.WAITING,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                List.of(),
+                List.of(),
+                Optional.of(true),
+                Optional.empty(),
+                List.of(),
+                Optional.of(DescriptionVersion.pushed(
+                        ANONYMOUS_PUSH, Uuid.ZERO_UUID, Described.small("in", "p", "renamed", "out"), Instant.EPOCH))));
+        JsonNode drawing = json(groupPath("g") + "/drawing/diff?to=2");
+        assertThat(drawing.get("shapes").findValuesAsText("change")).contains("added", "removed");
+        assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("LOSS: ", "renamed");
+        assertThat(json(groupPath("g") + "/history").get("versions")).hasSize(1);
+    }
+
+    @Test
+    void a_rejected_version_is_listed_and_compared_with_the_one_that_was_running() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        String digest = reject("g", Described.small("in", "p", "renamed", "out"), "A store is renamed.");
+        Instant rejectedBy = Instant.now();
+        await().until(() -> Instant.now().toEpochMilli() > rejectedBy.toEpochMilli());
+        push("g", new Uuid(1, 2), Described.small("in", "p", "kept", "other"));
+
+        JsonNode history = json(groupPath("g") + "/history");
+        assertThat(history.get("versions")).hasSize(2);
+        assertThat(history.at("/rejected/0/version/digest").textValue()).isEqualTo(digest);
+        assertThat(history.at("/rejected/0/reason").textValue()).isEqualTo("A store is renamed.");
+        assertThat(history.at("/rejected/0/running").intValue()).isEqualTo(1);
+        JsonNode diff = json(groupPath("g") + "/diff?to=" + digest);
+        assertThat(diff.get("from")).isEqualTo(history.at("/versions/1"));
+        assertThat(diff.get("text").textValue()).contains("LOSS: ", "renamed");
+        assertThat(get(groupPath("g") + "/topology.txt?version=" + digest).body())
+                .contains("renamed");
+        assertThat(get(groupPath("g") + "/topology.txt").body())
+                .contains("other")
+                .doesNotContain("renamed");
+    }
+
+    @Test
+    void a_group_with_one_description_cannot_be_compared() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        assertThat(get(groupPath("g") + "/diff.txt").body())
+                .startsWith("Nothing to compare: both are the version of ")
+                .endsWith(", " + new Uuid(1, 1) + ".\n");
+    }
+
+    @Test
+    void comparing_two_groups_reports_no_loss_of_state() throws Exception {
+        push("blue", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        push("green", new Uuid(1, 2), Described.small("in", "p", "renamed", "out"));
+        String pair = "?fromGroup=blue&toGroup=green";
+        JsonNode diff = json("/api/v1/clusters/main/diff" + pair);
+        assertThat(diff.get("consequences")).isEmpty();
+        assertThat(diff.get("text").textValue()).contains("renamed").doesNotContain("LOSS: ");
+        assertThat(get("/api/v1/clusters/main/diff.txt" + pair).body()).contains("kept", "renamed");
+        assertThat(get("/api/v1/clusters/main/diff?fromGroup=blue").statusCode())
+                .isEqualTo(400);
+        assertThat(get("/api/v1/clusters/main/diff?fromGroup=blue&toGroup=red").body())
+                .contains("No topology of this group is known.");
+    }
+}

@@ -1,0 +1,310 @@
+package dev.topoxy.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.http.AdminServer;
+import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+import org.junit.jupiter.api.Test;
+
+/** Tests listing, searching and reading groups and their descriptions. */
+class GroupApiTest extends AbstractApiTest {
+
+    @Test
+    void a_new_proxy_has_a_cluster_without_groups() throws Exception {
+        JsonNode cluster = json("/api/v1/clusters").at("/clusters/0");
+        assertThat(cluster.get("cluster").textValue()).isEqualTo("main");
+        assertThat(cluster.at("/groups/stored").intValue()).isZero();
+        assertThat(json("/api/v1/clusters/main/groups").get("total").intValue()).isZero();
+        assertThat(get(groupPath("unknown")).statusCode()).isEqualTo(404);
+        assertThat(get("/api/v1/clusters/other/groups").body()).contains("There is no such cluster");
+    }
+
+    @Test
+    void a_stored_group_is_shown_with_the_contents_of_its_description() throws Exception {
+        pushOrders();
+        JsonNode group = json(groupPath("orders"));
+        assertThat(group.get("state").textValue()).isEqualTo("stored");
+        JsonNode summary = group.get("description");
+        assertThat(texts(summary.get("reads"))).containsExactly("p-orders", "p-products");
+        assertThat(texts(summary.get("writes"))).containsExactly("p-order-totals");
+        assertThat(texts(summary.get("internalTopics"))).containsExactly("orders-by-product-repartition");
+        assertThat(texts(summary.get("stores"))).containsExactly("products-by-id", "totals");
+        assertThat(summary.get("bytes").intValue()).isBetween(100, 5_000);
+    }
+
+    @Test
+    void a_group_has_the_current_setting_for_topology_changes() throws Exception {
+        pushOrders();
+        assertThat(json(groupPath("orders")).get("topologyChanges").textValue()).isEqualTo("reject");
+        allowedChanges = TopologyChanges.ALLOW_SAFE;
+        assertThat(json(groupPath("orders")).get("topologyChanges").textValue()).isEqualTo("allow-safe");
+    }
+
+    @Test
+    void the_reason_for_a_missing_description_is_returned() throws Exception {
+        registry.learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
+        assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("not_requested");
+        registry.requestPush(new TopologyVersion("g", 0, new Uuid(7, 7)), () -> true);
+        assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("requested");
+        registry.pushed("g", Optional.of("The topology description of 412031 bytes is larger than the 358400 bytes."));
+        JsonNode refused = json(groupPath("g"));
+        assertThat(refused.get("state").textValue()).isEqualTo("refused");
+        assertThat(refused.get("reason").textValue()).contains("412031", "358400");
+        HttpResponse<String> topology = get(groupPath("g") + "/topology");
+        assertThat(topology.statusCode()).isEqualTo(404);
+        assertThat(topology.body()).contains("412031");
+    }
+
+    @Test
+    void a_group_with_another_topology_than_the_stored_one_is_not_shown_as_stored() throws Exception {
+        pushOrders();
+        registry.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
+        assertThat(json(groupPath("orders")).get("state").textValue()).isEqualTo("not_requested");
+        assertThat(json(groupPath("orders")).has("description")).isTrue();
+    }
+
+    @Test
+    void a_group_whose_latest_description_was_rejected_says_that_an_earlier_one_is_stored() throws Exception {
+        pushOrders();
+        registry.repeatPush("orders", 0);
+        registry.pushed("orders", Optional.of("It is too large."));
+        assertThat(json(groupPath("orders")).get("reason").textValue())
+                .contains("an earlier description is stored", "It is too large.");
+    }
+
+    @Test
+    void an_older_client_is_shown_with_its_partial_topology() throws Exception {
+        registry.learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
+        registry.learnPartialTopology(
+                "old",
+                new StreamsGroupHeartbeatRequestData.Topology()
+                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                .setSubtopologyId("0")
+                                .setSourceTopics(List.of("in")))));
+        assertThat(json(groupPath("old")).get("state").textValue()).isEqualTo("partial");
+        JsonNode drawing = json(groupPath("old") + "/drawing");
+        assertThat(drawing.get("partial").booleanValue()).isTrue();
+        assertThat(drawing.get("reason").textValue()).contains("older than 4.4");
+        assertThat(drawing.get("shapes").findValuesAsText("name")).containsExactly("in");
+        assertThat(texts(json("/api/v1/clusters/main/topics/in").get("readers")))
+                .containsExactly("old");
+        assertThat(json("/api/v1/clusters/main/lineage").get("applications").toString())
+                .isEqualTo("[{\"group\":\"old\",\"reads\":[\"in\"]}]");
+    }
+
+    @Test
+    void a_topology_is_drawn_for_the_page() throws Exception {
+        pushOrders();
+        JsonNode drawing = json(groupPath("orders") + "/drawing");
+        assertThat(drawing.get("frames").findValuesAsText("id")).containsExactly("1", "2", "global-1");
+        assertThat(drawing.get("shapes").findValuesAsText("name"))
+                .contains("p-orders", "p-order-totals", "totals", "products-by-id");
+        assertThat(drawing.get("shapes").findValuesAsText("label"))
+                .contains("by-product", "repartition source", "totals-sink");
+        assertThat(json(groupPath("orders") + "/drawing")).isEqualTo(drawing);
+    }
+
+    @Test
+    void groups_are_found_by_parts_of_names_and_paged() throws Exception {
+        for (int i = 0; i < 25; i++) {
+            push("g" + i, new Uuid(1, i), Described.small("in-" + i % 2, "p", "store-" + i, "out"));
+        }
+        JsonNode page = json("/api/v1/clusters/main/groups?search=IN-1&offset=10&limit=5");
+        assertThat(page.get("total").intValue()).isEqualTo(12);
+        assertThat(page.get("groups")).hasSize(2);
+        assertThat(json("/api/v1/clusters/main/groups?search=store-7")
+                        .get("total")
+                        .intValue())
+                .isEqualTo(1);
+        assertThat(json("/api/v1/clusters/main/groups?state=refused")
+                        .get("total")
+                        .intValue())
+                .isZero();
+        for (String wrong : List.of("limit=0", "limit=x", "limit=1001", "offset=-1", "state=best")) {
+            assertThat(get("/api/v1/clusters/main/groups?" + wrong).statusCode())
+                    .as(wrong)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void the_users_of_a_topic_or_store_are_listed() throws Exception {
+        push("one", new Uuid(1, 1), Described.small("in", "p", "kept", "between"));
+        push("two", new Uuid(1, 2), Described.small("between", "p", "kept", "out"));
+        JsonNode topic = json("/api/v1/clusters/main/topics/between");
+        assertThat(texts(topic.get("writers"))).containsExactly("one");
+        assertThat(texts(topic.get("readers"))).containsExactly("two");
+        assertThat(texts(json("/api/v1/clusters/main/stores/kept").get("users")))
+                .containsExactly("one", "two");
+        assertThat(json("/api/v1/clusters/main/lineage").get("applications")).hasSize(2);
+        assertThat(json("/api/v1/clusters/main/lineage/drawing").get("shapes").findValuesAsText("name"))
+                .contains("between", "one", "two");
+    }
+
+    @Test
+    void hostile_names_in_paths_only_match_their_group() throws Exception {
+        push(HOSTILE, new Uuid(1, 1), Described.small(HOSTILE, HOSTILE, HOSTILE, HOSTILE));
+        HttpResponse<String> response = get(groupPath(HOSTILE));
+        assertThat(response.body()).doesNotContain("<", ">");
+        assertThat(MAPPER.readTree(response.body()).get("group").textValue()).isEqualTo(HOSTILE);
+        for (String form : List.of("topology", "topology.txt", "topology.dot", "topology.mmd", "drawing", "history")) {
+            assertThat(get(groupPath(HOSTILE) + "/" + form).statusCode())
+                    .as(form)
+                    .isEqualTo(200);
+        }
+        assertThat(get(groupPath(HOSTILE) + "/drawing").body()).doesNotContain("<img");
+        assertThat(get("/../../etc/passwd").statusCode()).isEqualTo(404);
+        assertThat(get("/%2e%2e/page.js").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void a_search_finds_applications_topics_and_stores_by_a_part_of_their_names() throws Exception {
+        push("payments", new Uuid(1, 1), Described.small("orders", "p", "s", "paid-orders"));
+        push("reorder", new Uuid(1, 2), Described.small("paid-orders", "p", "ordered", "out"));
+        assertThat(json("/api/v1/clusters/main/search?query=ORDER")
+                        .get("results")
+                        .toString())
+                .isEqualTo("[{\"kind\":\"application\",\"name\":\"reorder\",\"applications\":[\"reorder\"]},"
+                        + "{\"kind\":\"topic\",\"name\":\"orders\",\"applications\":[\"payments\"]},"
+                        + "{\"kind\":\"topic\",\"name\":\"paid-orders\",\"applications\":[\"payments\",\"reorder\"]},"
+                        + "{\"kind\":\"store\",\"name\":\"ordered\",\"applications\":[\"reorder\"]}]");
+        assertThat(get("/api/v1/clusters/main/search").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void text_from_clients_cannot_control_a_terminal() throws Exception {
+        String controlCharacters = "\u001b[2J\u009b31m\r\b\u202e\u2028x\nSource: forged";
+        push("g", new Uuid(1, 1), Described.small(controlCharacters, "p", "kept", "out"));
+        push(
+                "g",
+                new Uuid(1, 2),
+                Described.small(controlCharacters, controlCharacters, controlCharacters, controlCharacters));
+        for (String form : List.of(
+                "",
+                "/history",
+                "/topology",
+                "/topology.txt",
+                "/topology.dot",
+                "/topology.mmd",
+                "/drawing",
+                "/diff",
+                "/diff.txt",
+                "/drawing/diff")) {
+            String body = get(groupPath("g") + form).body();
+            assertThat(body).as(form).doesNotContainPattern("[\\x00-\\x09\\x0b-\\x1f\\x7f-\\x9f\u202e\u2028]");
+            assertThat(body.lines()).as(form).noneMatch(line -> line.startsWith("Source: forged"));
+        }
+    }
+
+    /** A store that cannot read its descriptions at the moment. */
+    private record UnavailableStore(boolean isLoaded, RuntimeException failure) implements TopologyHistory {
+        @Override
+        public Collection<String> groups() {
+            return List.of();
+        }
+
+        @Override
+        public Optional<GroupSummary> summary(String groupId) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean remembers(String groupId) {
+            return true;
+        }
+
+        @Override
+        public Optional<GroupDocument> document(String groupId) {
+            throw failure;
+        }
+
+        @Override
+        public void addRejected(String groupId, RejectedVersion version) {}
+    }
+
+    private void assertTemporarilyUnavailable(TopologyHistory history, String reason) throws Exception {
+        server.ifPresent(AdminServer::close);
+        serve(history);
+        for (String form : List.of("/history", "/topology", "/drawing", "/diff")) {
+            HttpResponse<String> response = get(groupPath("g") + form);
+            assertThat(response.statusCode()).as(form).isEqualTo(503);
+            assertThat(response.headers().firstValue("Retry-After")).as(form).isPresent();
+            assertThat(response.body()).contains(reason);
+        }
+    }
+
+    @Test
+    void a_store_that_is_still_being_read_is_reported_at_once() throws Exception {
+        IllegalStateException waits = new IllegalStateException("a request must not wait for the store");
+        assertTemporarilyUnavailable(new UnavailableStore(false, waits), "still being read");
+        assertThat(json("/api/v1/clusters/main/groups").get("total").intValue()).isZero();
+    }
+
+    @Test
+    void clients_can_retry_while_the_store_cannot_read_its_topic() throws Exception {
+        CompletionException late = new CompletionException(new TimeoutException("A record was not received in time."));
+        assertTemporarilyUnavailable(new UnavailableStore(true, late), "is not responding");
+    }
+
+    @Test
+    void a_group_that_does_not_fit_in_the_store_is_reported_as_unavailable() throws Exception {
+        CompletionException full = new CompletionException(new StoreFullException("This group is not loaded."));
+        assertTemporarilyUnavailable(new UnavailableStore(true, full), "This group is not loaded.");
+    }
+
+    @Test
+    void a_drawing_uses_only_memory_that_client_requests_leave_free() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "count", "counts", "out"));
+        HeapShare requests = HeapShare.of(HeapOwner.REQUESTS);
+        long used = requests.used();
+        long free = requests.capacity() - used;
+        assertThat(requests.tryAcquire(free)).isTrue();
+        try {
+            HttpResponse<String> drawing = get(groupPath("g") + "/drawing");
+            assertThat(drawing.statusCode()).isEqualTo(503);
+            assertThat(drawing.headers().firstValue("Retry-After")).isPresent();
+        } finally {
+            requests.release(free);
+        }
+        assertThat(get(groupPath("g") + "/drawing").statusCode()).isEqualTo(200);
+        assertThat(requests.used()).isEqualTo(used);
+    }
+
+    @Test
+    void a_topology_that_is_too_large_to_draw_is_printed() throws Exception {
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 0; i < 4_000; i++) {
+            nodes.add(new Processor("node-" + i, Set.of(), Set.of("node-" + (2 * i + 1), "node-" + (2 * i + 2))));
+        }
+        push("g", new Uuid(1, 1), new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
+        HttpResponse<String> drawing = get(groupPath("g") + "/drawing");
+        assertThat(drawing.statusCode()).isEqualTo(503);
+        assertThat(drawing.body()).contains("Raise -Xmx");
+        assertThat(get(groupPath("g") + "/topology.txt").body()).contains("node-3999");
+        assertThat(get(groupPath("g") + "/topology").statusCode()).isEqualTo(200);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.topoxy.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.app.http.AbstractAdminServerTest;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+/** Tests the liveness, startup and readiness probes. */
+class HealthTest extends AbstractAdminServerTest {
+
+    @Test
+    void liveness_precedes_startup_and_startup_precedes_readiness() throws Exception {
+        start();
+        health.addBrokers("brokers of main", () -> Optional.of("No broker accepts."));
+        assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
+        assertThat(request("GET /startupz")).startsWith("HTTP/1.1 503");
+        health.listening();
+        assertThat(request("GET /startupz")).startsWith("HTTP/1.1 200");
+        String notReady = request("GET /readyz");
+        assertThat(notReady).startsWith("HTTP/1.1 503");
+        assertThat(body(notReady))
+                .contains("{\"condition\":\"listeners\",\"ok\":true}")
+                .contains("{\"condition\":\"brokers of main\",\"ok\":false,\"failure\":\"No broker accepts.\"}");
+    }
+
+    @Test
+    void a_proxy_that_drains_is_alive_and_not_ready() throws Exception {
+        start();
+        health.listening();
+        assertThat(request("GET /readyz")).startsWith("HTTP/1.1 200");
+        health.draining();
+        assertThat(request("GET /readyz")).startsWith("HTTP/1.1 503").contains("The proxy is stopping.");
+        assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void the_liveness_probe_succeeds_while_the_api_is_stuck() throws Exception {
+        start();
+        try (Socket one = new Socket(listen.host(), listen.port());
+                Socket other = new Socket(listen.host(), listen.port());
+                Socket third = new Socket(listen.host(), listen.port())) {
+            for (Socket socket : List.of(one, other, third)) {
+                socket.getOutputStream()
+                        .write(("GET /stuck HTTP/1.1\r\nHost: " + listen + "\r\n\r\n")
+                                .getBytes(StandardCharsets.US_ASCII));
+            }
+            assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void a_proxy_without_its_store_is_ready_and_degraded() throws Exception {
+        start();
+        health.listening();
+        health.addBrokers("brokers of main", Optional::empty);
+        health.addOptional("store of main", () -> Optional.of("The store cannot be reached."));
+        String response = request("GET /readyz");
+        assertThat(response).startsWith("HTTP/1.1 200");
+        assertThat(body(response))
+                .contains(
+                        "\"status\":\"degraded\"",
+                        "{\"condition\":\"store of main\",\"ok\":false,\"failure\":\"The store cannot be reached.\"}");
+    }
+
+    @Test
+    void a_proxy_is_ready_while_it_reaches_one_of_its_clusters() throws Exception {
+        start();
+        health.listening();
+        AtomicReference<Optional<String>> other = new AtomicReference<>(Optional.empty());
+        health.addBrokers("brokers of one", () -> Optional.of("No broker accepts."));
+        health.addBrokers("brokers of other", other::get);
+        assertThat(request("GET /readyz")).startsWith("HTTP/1.1 200").contains("degraded");
+        other.set(Optional.of("No broker accepts."));
+        assertThat(request("GET /readyz")).startsWith("HTTP/1.1 503").contains("not ready");
+    }
+}

@@ -1,0 +1,60 @@
+package dev.topoxy.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the OpenAPI document matches the API. */
+class OpenApiDocumentTest extends AbstractApiTest {
+
+    @Test
+    void every_response_conforms_to_the_openapi_document() throws Exception {
+        pushOrders();
+        push("orders", new Uuid(1, 2), Described.small("in", "p", "kept", "out"));
+        reject("orders", Described.small("in", "p", "renamed", "out"), "A store is renamed.");
+        registry.learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
+        registry.learnPartialTopology(
+                "old", new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
+        registry.learn(new TopologyVersion("refused", 0, new Uuid(7, 8)));
+        registry.pushed("refused", Optional.of("too large"));
+        OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
+        for (String path : api.paths()) {
+            if (path.equals("/readyz") || path.equals("/startupz") || path.endsWith("/events")) {
+                continue;
+            }
+            String real = path.replace("{cluster}", "main")
+                    .replace("{group}", path.contains("partial") ? "old" : "orders")
+                    .replace("{application}", "orders")
+                    .replace("{topic}", "p-orders")
+                    .replace("{store}", "totals")
+                    .replace("{logger}", "ROOT")
+                    .concat(path.contains("{cluster}/diff") ? "?fromGroup=orders&toGroup=orders" : "")
+                    .concat(path.endsWith("/search") ? "?query=o" : "");
+            HttpResponse<String> response = get(real);
+            assertThat(response.statusCode()).as(real).isEqualTo(200);
+            String type = api.type(path);
+            assertThat(response.headers().firstValue("Content-Type").orElseThrow())
+                    .startsWith(type);
+            if (type.equals("application/json")) {
+                api.check(MAPPER.readTree(response.body()), api.schema(path, type), path);
+            }
+        }
+    }
+
+    @Test
+    void every_path_of_the_api_is_documented() throws Exception {
+        Set<String> routes = GroupApi.all(List.of(), new Drawings()).stream()
+                .map(route -> "/" + String.join("/", route.pattern()))
+                .collect(Collectors.toSet());
+        assertThat(new OpenApi(json("/api/v1/openapi.json")).paths()).containsAll(routes);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.topoxy.app.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.app.json.Json;
+import java.net.Socket;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Closes the admin server while a worker creates a response. */
+class AdminShutdownTest extends AbstractAdminServerTest {
+
+    /** The first call responds to the request. The second one repeats it for the event stream. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void a_response_that_is_complete_after_the_server_has_closed_releases_its_memory(int slowCall) throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        start();
+        server.orElseThrow().serve(List.of(Route.get("/events", AccessControl.Access.DATA, (request, arguments) -> {
+            request.memory().acquire(100);
+            if (calls.incrementAndGet() == slowCall) {
+                closed.join();
+            }
+            return AdminResponse.event("call", Json.object().with("number", calls.get()));
+        })));
+
+        try (Socket client = keepAlive("/events")) {
+            await().until(() -> calls.get() == slowCall);
+            server.orElseThrow().close();
+            server = Optional.empty();
+            assertThat(share.used()).isPositive();
+        } finally {
+            closed.complete(true);
+        }
+
+        await().untilAsserted(() -> assertThat(share.used()).isZero());
+    }
+}
