@@ -65,7 +65,9 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 TopologyChangeSettings.OFF,
                 Optional.empty(),
                 PluginListener.NONE,
-                TopologyListener.NONE);
+                TopologyListener.NONE,
+                HeapShare.unlimited(),
+                HeapShare.unlimited());
         telemetry = new TelemetryFilters(
                 "main",
                 new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),

@@ -111,7 +111,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 config.topologyChanges(),
                 config.openLineage(),
                 counted,
-                counted);
+                counted,
+                heap.store(),
+                heap.groups());
         metrics.add(new DeploymentMetrics(config.name(), created.deployments()));
         return Optional.of(created);
     }

@@ -9,12 +9,10 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.ChangedTopologyHandler;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.lineage.LineageService;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
-import dev.topoxy.filters.description.plugin.DeletedGroupsService;
+import dev.topoxy.filters.description.plugin.DescriptionServices;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
-import dev.topoxy.filters.description.plugin.PluginLoader;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.AcceptedMembers;
@@ -103,15 +101,12 @@ public final class TopologyDescriptionFilters implements Feature, AutoCloseable 
             TopologyChangeSettings changes,
             Optional<OpenLineageSettings> openLineage,
             PluginListener pluginCalls,
-            TopologyListener pushes)
+            TopologyListener pushes,
+            HeapShare storeShare,
+            HeapShare groupShare)
             throws PluginLoadException {
-        TopologyDescriptionService store = new DeletedGroupsService(
-                PluginLoader.load(clusterName, bootstrapServers, settings, pluginCalls),
-                HeapShare.of(HeapOwner.GROUPS),
-                System::nanoTime);
-        TopologyDescriptionService plugin = openLineage
-                .<TopologyDescriptionService>map(catalog -> LineageService.around(clusterName, store, catalog))
-                .orElse(store);
+        TopologyDescriptionService plugin = DescriptionServices.open(
+                clusterName, bootstrapServers, settings, openLineage, pluginCalls, storeShare, groupShare);
         return new TopologyDescriptionFilters(
                 plugin,
                 settings,

@@ -7,10 +7,9 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
-import dev.topoxy.filters.description.plugin.PluginListener;
-import dev.topoxy.filters.description.plugin.PluginLoader;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.TestServices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -39,7 +38,7 @@ abstract class DeploymentFixture {
 
     @BeforeEach
     void start() throws Exception {
-        store = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
+        store = TestServices.open(TopologyDescriptionSettings.memory());
         allow(TopologyChanges.ALLOW_SAFE);
     }
 

@@ -3,6 +3,7 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
@@ -88,7 +89,9 @@ class RestartDetectorTest {
                     TopologyChangeSettings.OFF,
                     Optional.empty(),
                     PluginListener.NONE,
-                    TopologyListener.NONE);
+                    TopologyListener.NONE,
+                    HeapShare.unlimited(),
+                    HeapShare.unlimited());
             opened.add(created);
             return created;
         } catch (PluginLoadException e) {

@@ -6,14 +6,13 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.PluginListener;
-import dev.topoxy.filters.description.plugin.PluginLoader;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.URI;
 import java.time.Duration;
@@ -49,11 +48,7 @@ class LineageServiceTest {
     }
 
     private LineageService service(URI url, int queue, Duration timeout) throws Exception {
-        return service(
-                url,
-                queue,
-                timeout,
-                PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE));
+        return service(url, queue, timeout, TestServices.open(TopologyDescriptionSettings.memory()));
     }
 
     private LineageService service(URI url, int queue, Duration timeout, TopologyDescriptionService store) {

@@ -3,6 +3,7 @@ package dev.topoxy.filters.description.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
@@ -33,7 +34,9 @@ class PushToCatalogTest {
                         Optional.of(new OpenLineageSettings(
                                 catalog.url(), Optional.empty(), "n", "d", Duration.ofSeconds(20), 10)),
                         PluginListener.NONE,
-                        TopologyListener.NONE)) {
+                        TopologyListener.NONE,
+                        HeapShare.unlimited(),
+                        HeapShare.unlimited())) {
             var connection = new ScriptedConnection(broker, filters);
 
             StreamsGroupTopologyDescriptionUpdateResponseData response = connection

@@ -12,6 +12,7 @@ import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,7 +115,7 @@ class PluginLoaderTest {
     }
 
     private TopologyDescriptionService create(String plugin) throws PluginLoadException {
-        return PluginLoader.load("c", "", settings(plugin, Optional.of(plugins)), PluginListener.NONE);
+        return TestServices.open(settings(plugin, Optional.of(plugins)));
     }
 
     private String loadError(String plugin) {
@@ -247,7 +248,7 @@ class PluginLoaderTest {
     @Test
     void a_plugin_on_the_class_path_is_found() throws Exception {
         String name = MemoryTopologyStore.class.getName();
-        try (var service = PluginLoader.load("c", "", settings(name, Optional.empty()), PluginListener.NONE)) {
+        try (var service = TestServices.open(settings(name, Optional.empty()))) {
             assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                     .isTrue();
         }
@@ -257,8 +258,7 @@ class PluginLoaderTest {
     void the_error_for_a_missing_class_lists_the_searched_locations() {
         assertThat(loadError("acme.Missing"))
                 .contains("acme.Missing", "plugins.directory " + plugins, "class path", "put the plugin's jar there");
-        assertThatThrownBy(() ->
-                        PluginLoader.load("c", "", settings("acme.Missing", Optional.empty()), PluginListener.NONE))
+        assertThatThrownBy(() -> TestServices.open(settings("acme.Missing", Optional.empty())))
                 .isInstanceOf(PluginLoadException.class)
                 .hasMessageContaining("plugins.directory is not set");
     }
@@ -275,8 +275,7 @@ class PluginLoaderTest {
         Files.writeString(plugins.resolve("broken.jar"), "no zip");
         assertThat(loadError("acme.Any")).contains("broken.jar is not a readable jar", "replace or remove");
         Path absent = temporary.resolve("absent");
-        assertThatThrownBy(() ->
-                        PluginLoader.load("c", "", settings("acme.Any", Optional.of(absent)), PluginListener.NONE))
+        assertThatThrownBy(() -> TestServices.open(settings("acme.Any", Optional.of(absent))))
                 .hasMessageContaining(absent + " is not a directory");
     }
 

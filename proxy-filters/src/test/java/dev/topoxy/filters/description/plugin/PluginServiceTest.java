@@ -11,6 +11,7 @@ import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
@@ -445,7 +446,7 @@ class PluginServiceTest {
     @Test
     void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
         var member = new PushedBy("m1", 0, VERSION.id());
-        try (var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE)) {
+        try (var service = TestServices.open(TopologyDescriptionSettings.memory())) {
             service.setTopology(member, VERSION, DESCRIPTION).join();
             for (String processor : List.of("a", "b", "b", "p")) {
                 StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
@@ -470,7 +471,7 @@ class PluginServiceTest {
 
     @Test
     void the_memory_store_can_be_created_from_settings() throws Exception {
-        var service = PluginLoader.load("c", "", TopologyDescriptionSettings.memory(), PluginListener.NONE);
+        var service = TestServices.open(TopologyDescriptionSettings.memory());
         assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                 .isTrue();
         service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
