@@ -10,7 +10,6 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
-import dev.topoxy.filters.group.MembershipCodec;
 import dev.topoxy.filters.telemetry.MetricsExchange;
 import dev.topoxy.filters.telemetry.VerifiedClients;
 import java.io.ByteArrayInputStream;

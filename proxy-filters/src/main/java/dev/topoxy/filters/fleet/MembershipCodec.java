@@ -1,9 +1,13 @@
-package dev.topoxy.filters.group;
+package dev.topoxy.filters.fleet;
 
 import dev.topoxy.core.limit.BoundedInput;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.group.Tasks;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,7 +74,7 @@ public final class MembershipCodec {
     }
 
     private static Member readMember(BoundedInput in, Instant now) throws IOException {
-        in.allocate(Member.BYTES);
+        in.allocate(BYTES_PER_REBALANCE);
         return new Member(
                 in.readText(),
                 in.readText(),
