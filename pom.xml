@@ -423,6 +423,11 @@
                 <version>3.11.0</version>
                 <configuration>
                     <java>
+                        <includes>
+                            <include>src/main/java/**/*.java</include>
+                            <include>src/test/java/**/*.java</include>
+                            <include>src/tools/java/**/*.java</include>
+                        </includes>
                         <palantirJavaFormat>
                             <version>${palantir.version}</version>
                         </palantirJavaFormat>
@@ -638,6 +643,7 @@
             <id>jmh</id>
             <properties>
                 <test.sources>src/jmh/java</test.sources>
+                <buildhelper.addtestsource.skip>true</buildhelper.addtestsource.skip>
             </properties>
             <dependencies>
                 <dependency>

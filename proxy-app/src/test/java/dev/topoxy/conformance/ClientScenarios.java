@@ -1,10 +1,10 @@
 package dev.topoxy.conformance;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaTools;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Topologies;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,13 +2,13 @@ package dev.topoxy.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Topologies;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.topoxy.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
@@ -9,7 +10,6 @@ import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
-import dev.topoxy.testkit.Topologies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,13 +5,13 @@ import static dev.topoxy.deploy.DeployedApplication.awaitTasks;
 import static dev.topoxy.deploy.DeployedApplication.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
-import dev.topoxy.testkit.Topologies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

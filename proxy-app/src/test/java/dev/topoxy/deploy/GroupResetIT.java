@@ -6,13 +6,13 @@ import static dev.topoxy.deploy.DeployedApplication.awaitFailure;
 import static dev.topoxy.deploy.DeployedApplication.awaitTasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Topologies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static dev.topoxy.deploy.DeployedApplication.awaitTasks;
 import static dev.topoxy.deploy.DeployedApplication.tasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -15,7 +16,6 @@ import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
 import dev.topoxy.testkit.StreamsAppProcess.Application;
-import dev.topoxy.testkit.Topologies;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

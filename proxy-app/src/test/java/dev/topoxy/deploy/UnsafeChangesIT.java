@@ -4,11 +4,11 @@ import static dev.topoxy.deploy.DeployedApplication.awaitFailure;
 import static dev.topoxy.deploy.DeployedApplication.awaitTasks;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
+import dev.topoxy.filters.testkit.Topologies.Topics;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Topologies;
-import dev.topoxy.testkit.Topologies.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

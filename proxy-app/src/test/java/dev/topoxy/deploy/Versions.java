@@ -1,6 +1,6 @@
 package dev.topoxy.deploy;
 
-import dev.topoxy.testkit.Topologies;
+import dev.topoxy.filters.testkit.Topologies;
 import java.util.List;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ClusterSpec;
@@ -16,7 +17,6 @@ import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.StreamsApp;
-import dev.topoxy.testkit.Topologies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

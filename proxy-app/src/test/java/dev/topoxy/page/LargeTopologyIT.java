@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.testkit.RandomTopology;
 import dev.topoxy.store.StoreContents;
 import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
-import dev.topoxy.testkit.RandomTopology;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

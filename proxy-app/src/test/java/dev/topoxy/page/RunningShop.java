@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.Topology;
 
 /** The applications of a shop with constant load, behind a proxy that serves the web page. */
-final class RunningShop implements AutoCloseable {
+public final class RunningShop implements AutoCloseable {
 
     /** Name of the cluster with the applications. A second cluster, "empty", has none. */
     static final String CLUSTER = "prod-eu";
@@ -51,7 +51,7 @@ final class RunningShop implements AutoCloseable {
      *
      * @param recordsPerTick number of payments in a tenth of a second; the other topics get fewer records
      */
-    static RunningShop open(KafkaCluster cluster, Path directory, int recordsPerTick) throws IOException {
+    public static RunningShop open(KafkaCluster cluster, Path directory, int recordsPerTick) throws IOException {
         cluster.createTopics(PARTITIONS, ShopTopologies.INPUTS.toArray(String[]::new));
         cluster.createTopics(PARTITIONS, ShopTopologies.OUTPUTS.toArray(String[]::new));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -96,7 +96,7 @@ final class RunningShop implements AutoCloseable {
     }
 
     /** Starts an instance of an application, and returns before it is running. */
-    StreamsApp start(String application, String instance, Topology topology, Map<String, String> settings) {
+    public StreamsApp start(String application, String instance, Topology topology, Map<String, String> settings) {
         String text = Serdes.StringSerde.class.getName();
         StreamsApp app = StreamsApp.startWithoutWaiting(StreamsApp.Setup.of(proxy.bootstrap(), application)
                 .withTopology(topics -> topology)
@@ -110,7 +110,7 @@ final class RunningShop implements AutoCloseable {
     }
 
     /** Starts an instance of the main application, with two threads. */
-    StreamsApp startShop(int instance, boolean checksFraud) {
+    public StreamsApp startShop(int instance, boolean checksFraud) {
         return start(
                 "shop",
                 "shop-" + instance,
@@ -124,12 +124,12 @@ final class RunningShop implements AutoCloseable {
     }
 
     /** Waits until all applications are running. */
-    void awaitRunning() {
+    public void awaitRunning() {
         applications.forEach(StreamsApp::awaitRunning);
     }
 
     /** Sets the time that each payment of the best customer takes. */
-    void slowDown(long nanos) {
+    public void slowDown(long nanos) {
         pauseNanos.set(nanos);
     }
 
@@ -144,7 +144,7 @@ final class RunningShop implements AutoCloseable {
     }
 
     /** Returns the address of the web page. */
-    String page() {
+    public String page() {
         return page;
     }
 

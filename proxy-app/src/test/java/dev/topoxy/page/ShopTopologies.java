@@ -139,7 +139,7 @@ public final class ShopTopologies {
     }
 
     /** Copies one topic to another. */
-    static Topology copy(String from, String to) {
+    public static Topology copy(String from, String to) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream(from).mapValues(value -> value).to(to);
         return builder.build();

@@ -1,5 +1,6 @@
 package dev.topoxy.testkit;
 
+import dev.topoxy.filters.testkit.Topologies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.topoxy.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

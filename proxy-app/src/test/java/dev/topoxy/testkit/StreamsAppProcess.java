@@ -1,5 +1,6 @@
 package dev.topoxy.testkit;
 
+import dev.topoxy.filters.testkit.Topologies;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +66,11 @@ public final class StreamsAppProcess implements AutoCloseable {
         settings.forEach((name, value) -> args.add(name + "=" + value));
         ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 applicationId + " (Streams " + version + ")",
-                KafkaArtifacts.streamsClassPath(version) + File.pathSeparator + ownClasses(),
+                String.join(
+                        File.pathSeparator,
+                        KafkaArtifacts.streamsClassPath(version),
+                        locationOf(StreamsAppMain.class),
+                        locationOf(Topologies.class)),
                 List.of(
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
@@ -95,13 +100,13 @@ public final class StreamsAppProcess implements AutoCloseable {
         }
     }
 
-    private static Path ownClasses() {
+    private static String locationOf(Class<?> type) {
         try {
-            return Path.of(StreamsAppMain.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
+            return Path.of(type.getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
+                    .toString();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

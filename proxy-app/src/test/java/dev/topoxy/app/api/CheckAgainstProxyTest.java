@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.filters.deploy.TopologyChanges;
-import dev.topoxy.testkit.ClientTopology;
+import dev.topoxy.filters.testkit.ClientTopology;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

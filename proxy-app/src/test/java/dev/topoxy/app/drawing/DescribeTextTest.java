@@ -2,7 +2,7 @@ package dev.topoxy.app.drawing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.Topologies;
+import dev.topoxy.filters.testkit.Topologies;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

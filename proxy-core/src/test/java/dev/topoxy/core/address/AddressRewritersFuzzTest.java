@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.support.AllocationMeter;
-import dev.topoxy.core.support.SplitPositions;
+import dev.topoxy.core.testkit.AllocationMeter;
+import dev.topoxy.core.testkit.SplitPositions;
 import dev.topoxy.core.wire.MalformedFrameException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package dev.topoxy.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -8,7 +8,7 @@ import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.NodePorts;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.identity.ClientInfo;
-import dev.topoxy.core.support.SplitPositions;
+import dev.topoxy.core.testkit.SplitPositions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;

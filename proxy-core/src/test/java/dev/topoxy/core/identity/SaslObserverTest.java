@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.address.ListenerEndpoint;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestFilter;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestFilter;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package dev.topoxy.core.limit;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.support.AllocationMeter;
+import dev.topoxy.core.testkit.AllocationMeter;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;

@@ -2,8 +2,8 @@ package dev.topoxy.core.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.support.AllocationMeter;
-import dev.topoxy.core.support.RandomMessage;
+import dev.topoxy.core.testkit.AllocationMeter;
+import dev.topoxy.core.testkit.RandomMessage;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;

@@ -2,7 +2,7 @@ package dev.topoxy.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.support.LogCapture;
+import dev.topoxy.core.testkit.LogCapture;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

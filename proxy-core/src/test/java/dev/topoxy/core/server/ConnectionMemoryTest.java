@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.ConnectionMemory;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.topoxy.core.server;
 
-import static dev.topoxy.core.support.RelayAssertions.assertServes;
+import static dev.topoxy.core.testkit.RelayAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.ClientLimits;
-import dev.topoxy.core.support.BrokerResponses;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.FullBacklog;
-import dev.topoxy.core.support.LogCapture;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.BrokerResponses;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.FullBacklog;
+import dev.topoxy.core.testkit.LogCapture;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.DirectMemory;
 import dev.topoxy.core.session.Session;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.LogCapture;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.TlsFixture;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.LogCapture;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.TlsFixture;
+import dev.topoxy.core.testkit.Wire;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package dev.topoxy.core.session;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.TestFilter;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.TestFilter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.message.HeartbeatRequestData;

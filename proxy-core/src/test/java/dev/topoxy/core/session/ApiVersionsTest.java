@@ -3,11 +3,11 @@ package dev.topoxy.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestFilter;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestFilter;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import dev.topoxy.core.wire.ApiVersionRange;
 import java.io.IOException;
 import java.util.Optional;

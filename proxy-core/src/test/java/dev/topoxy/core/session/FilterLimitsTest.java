@@ -1,6 +1,6 @@
 package dev.topoxy.core.session;
 
-import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
+import static dev.topoxy.core.testkit.RelayAssertions.assertNothingLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,12 +9,12 @@ import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.DirectMemory;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestFilter;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestFilter;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package dev.topoxy.core.session;
 
-import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
+import static dev.topoxy.core.testkit.RelayAssertions.assertNothingLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.support.SplitPositions;
+import dev.topoxy.core.testkit.SplitPositions;
 import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.topoxy.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.support.Frames;
+import dev.topoxy.core.testkit.Frames;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;

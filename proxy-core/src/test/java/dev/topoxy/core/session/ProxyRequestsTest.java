@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestFilter;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestFilter;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.message.HeartbeatRequestData;

@@ -1,17 +1,17 @@
 package dev.topoxy.core.session;
 
-import static dev.topoxy.core.support.RelayAssertions.assertNothingLeft;
+import static dev.topoxy.core.testkit.RelayAssertions.assertNothingLeft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.core.support.BrokerResponses;
-import dev.topoxy.core.support.Frames;
-import dev.topoxy.core.support.LogCapture;
-import dev.topoxy.core.support.MemoryPeak;
-import dev.topoxy.core.support.Request;
-import dev.topoxy.core.support.ScriptedBroker;
-import dev.topoxy.core.support.TestProxy;
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.BrokerResponses;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.LogCapture;
+import dev.topoxy.core.testkit.MemoryPeak;
+import dev.topoxy.core.testkit.Request;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.limit.AggregationBudget;
-import dev.topoxy.core.support.Frames;
+import dev.topoxy.core.testkit.Frames;
 import dev.topoxy.core.wire.FrameDecoder;
 import dev.topoxy.core.wire.FrameRouter;
 import dev.topoxy.core.wire.FrameSink;

@@ -2,7 +2,7 @@ package dev.topoxy.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.support.Wire;
+import dev.topoxy.core.testkit.Wire;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;

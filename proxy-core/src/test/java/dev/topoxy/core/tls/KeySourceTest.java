@@ -3,7 +3,7 @@ package dev.topoxy.core.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.support.TestCa;
+import dev.topoxy.core.testkit.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.topoxy.core.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.support.LogCapture;
+import dev.topoxy.core.testkit.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.topoxy.core.support.TestCa;
-import dev.topoxy.core.support.TlsFixture;
+import dev.topoxy.core.testkit.TestCa;
+import dev.topoxy.core.testkit.TlsFixture;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;

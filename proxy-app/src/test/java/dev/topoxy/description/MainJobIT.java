@@ -1,0 +1,27 @@
+package dev.topoxy.description;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.testkit.CheckedProxy;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NativeTopology;
+import dev.topoxy.testkit.SharedBrokers;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the main use case: describing a topology through the proxy on a broker without native support. */
+class MainJobIT {
+
+    @ParameterizedTest
+    @ValueSource(strings = {KafkaArtifacts.V4_3, KafkaArtifacts.V4_2})
+    void an_older_broker_with_the_proxy_returns_the_same_topology_as_a_native_broker(String version) {
+        KafkaCluster cluster = SharedBrokers.of(version);
+
+        try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "main-job-" + version)) {
+            String printed = NativeTopology.printed(cluster, proxy.bootstrap(), NativeTopology.APPLICATION);
+
+            assertThat(printed).isEqualTo(NativeTopology.text());
+        }
+    }
+}

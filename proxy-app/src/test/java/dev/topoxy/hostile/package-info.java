@@ -1,8 +1,0 @@
-/**
- * Clients that try to stop the proxy or to harm other clients, through the client ports and the admin port.
- * {@code HostileClientsIT} runs them together with normal clients.
- */
-@NullMarked
-package dev.topoxy.hostile;
-
-import org.jspecify.annotations.NullMarked;

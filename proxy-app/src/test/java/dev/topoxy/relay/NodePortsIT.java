@@ -1,0 +1,98 @@
+package dev.topoxy.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.CheckedProxy;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.SharedBrokers;
+import dev.topoxy.testkit.ThreeBrokers;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Tests clients that know the ports of the nodes when the proxy restarts. */
+class NodePortsIT {
+
+    @Test
+    void each_port_leads_to_its_node_immediately_after_a_restart() throws Exception {
+        KafkaCluster cluster = ThreeBrokers.cluster();
+        try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "node-ports")) {
+            for (int id : new int[] {4711, 5, 1}) {
+                assertPortLeadsToNode(proxy, id, "");
+            }
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+                admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
+
+                proxy.kill9();
+                proxy.restart();
+
+                assertPortsLeadToNodes(admin);
+                QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get(30, TimeUnit.SECONDS);
+                assertThat(quorum.voters()).isNotEmpty();
+                assertThat(quorum.nodes().values())
+                        .allSatisfy(node -> assertThat(node.endpoints()).isEmpty());
+            }
+        }
+    }
+
+    /** The proxy cannot query these brokers before a client has logged in. */
+    @Test
+    void a_client_that_logs_in_reaches_its_node_immediately_after_a_restart() throws Exception {
+        KafkaCluster cluster =
+                SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3).withSasl(BrokerSasl.withAdmin()));
+        try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "node-ports-sasl")) {
+            assertPortLeadsToNode(proxy, cluster.broker().nodeId(), "admin-secret");
+        }
+    }
+
+    private static void assertPortsLeadToNodes(Admin admin) throws Exception {
+        List<Integer> ids = Arrays.stream(ThreeBrokers.IDS).boxed().toList();
+        List<ConfigResource> nodes = ids.stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
+                .toList();
+        assertThat(admin.describeConfigs(nodes).all().get(60, TimeUnit.SECONDS)).hasSize(ids.size());
+        assertThat(admin.describeLogDirs(ids).allDescriptions().get(60, TimeUnit.SECONDS))
+                .hasSize(ids.size());
+        admin.listGroups().all().get(60, TimeUnit.SECONDS);
+        admin.listTransactions().all().get(60, TimeUnit.SECONDS);
+    }
+
+    /** Reconnects as a client does until there is a response, which must come from this node. */
+    private static void assertPortLeadsToNode(CheckedProxy proxy, int id, String password) {
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.BROKER.id())
+                        .setResourceName(Integer.toString(id))));
+        DescribeConfigsResponseData response = await().ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            try (RawClient client = RawClient.connect(proxy.nodeAddress(id))) {
+                                if (!password.isEmpty()) {
+                                    client.login("admin", password);
+                                }
+                                return client.call(request, 4).as(DescribeConfigsResponseData.class);
+                            }
+                        },
+                        any -> true);
+        assertThat(response.results())
+                .singleElement()
+                .satisfies(result -> assertThat(Errors.forCode(result.errorCode()))
+                        .as(result.errorMessage())
+                        .isEqualTo(Errors.NONE));
+    }
+}

@@ -1,0 +1,5 @@
+/** Random failures of brokers, proxies and links under load. Run them with {@code proxy-app/chaos}. */
+@NullMarked
+package dev.topoxy.chaos;
+
+import org.jspecify.annotations.NullMarked;

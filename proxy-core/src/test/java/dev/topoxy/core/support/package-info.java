@@ -1,5 +1,0 @@
-/** Shared test support of the core module: leak detection, scripted brokers, raw clients and frames. */
-@NullMarked
-package dev.topoxy.core.support;
-
-import org.jspecify.annotations.NullMarked;

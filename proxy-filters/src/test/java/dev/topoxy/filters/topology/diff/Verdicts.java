@@ -1,0 +1,42 @@
+package dev.topoxy.filters.topology.diff;
+
+import dev.topoxy.filters.testkit.ClientTopology;
+import java.util.List;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+
+/** Judges real topologies by what the proxy has: pushed descriptions, a join, and the broker's view of the group. */
+final class Verdicts {
+
+    static final String APPLICATION = "shop";
+
+    private Verdicts() {}
+
+    static Verdict of(ClientTopology running, ClientTopology next, boolean hasRun) {
+        InternalTopicSettings settings = InternalTopicSettings.of(running(running), next.joined());
+        return Verdict.of(APPLICATION, running.description(), next.description(), settings, hasRun);
+    }
+
+    private static StreamsGroupDescribeResponseData.Topology running(ClientTopology version) {
+        return new StreamsGroupDescribeResponseData.Topology()
+                .setSubtopologies(version.joined().subtopologies().stream()
+                        .map(joined -> new StreamsGroupDescribeResponseData.Subtopology()
+                                .setSubtopologyId(joined.subtopologyId())
+                                .setStateChangelogTopics(topics(joined.stateChangelogTopics()))
+                                .setRepartitionSourceTopics(topics(joined.repartitionSourceTopics())))
+                        .toList());
+    }
+
+    private static List<StreamsGroupDescribeResponseData.TopicInfo> topics(
+            List<StreamsGroupHeartbeatRequestData.TopicInfo> joined) {
+        return joined.stream()
+                .map(topic -> new StreamsGroupDescribeResponseData.TopicInfo()
+                        .setName(topic.name())
+                        .setTopicConfigs(topic.topicConfigs().stream()
+                                .map(config -> new StreamsGroupDescribeResponseData.KeyValue()
+                                        .setKey(config.key())
+                                        .setValue(config.value()))
+                                .toList()))
+                .toList();
+    }
+}
