@@ -1,5 +1,10 @@
 package dev.topoxy.core.identity;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -18,11 +23,13 @@ final class SaslUsername {
     /** Limits the memory for a name to 1 KiB. A longer name is not truncated, because that could match another user. */
     private static final int MAX_NAME_CHARS = 512;
 
-    /** A string or a punctuation mark. The string may be unterminated, so that no character is scanned repeatedly. */
-    private static final Pattern JSON_TOKEN =
-            Pattern.compile("\"((?:[^\"\\\\]++|\\\\.){0,1024}+)(\"?)|[{}\\[\\]:,]", Pattern.DOTALL);
+    /** Does not keep the names of claims, which clients choose before they log in. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(32).build())
+            .build();
 
-    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u[0-9a-fA-F]{4}|.)", Pattern.DOTALL);
     private static final Pattern BEARER_JWT = Pattern.compile(
             "bearer +[-_a-zA-Z0-9]*\\.([-_a-zA-Z0-9]*)(?:\\.[-_.a-zA-Z0-9]*)?", Pattern.CASE_INSENSITIVE);
     private static final Pattern BEARER_BASE64 = Pattern.compile("bearer +([-_a-zA-Z0-9]+)", Pattern.CASE_INSENSITIVE);
@@ -127,46 +134,24 @@ final class SaslUsername {
         return AWS_ACCESS_KEY_ID.matcher(url).results().findFirst().map(id -> id.group(1));
     }
 
-    /** Returns the outermost {@code sub} claim. A nested one identifies an actor (RFC 8693). */
+    /** Returns the last outermost {@code sub} claim, like a broker. A nested one identifies an actor (RFC 8693). */
     private static Optional<String> subject(String claims) {
-        Matcher token = JSON_TOKEN.matcher(claims);
-        int depth = 0;
-        String last = "";
-        boolean valueOfSubject = false;
-        String subject = "";
-        while (token.find()) {
-            String text = token.group(1);
-            if (text == null) {
-                char mark = claims.charAt(token.start());
-                depth += mark == '{' || mark == '[' ? 1 : mark == '}' || mark == ']' ? -1 : 0;
-                valueOfSubject = mark == ':' && depth == 1 && last.equals("sub");
-            } else if (token.group(2).isEmpty()) {
+        try (JsonParser json = JSON.createParser(claims)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
                 return Optional.empty();
-            } else if (valueOfSubject) {
-                subject = unescape(text);
-                valueOfSubject = false;
-            } else {
-                last = unescape(text);
             }
+            String subject = "";
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                JsonToken value = json.nextToken();
+                if (name.equals("sub")) {
+                    subject = value == JsonToken.VALUE_STRING ? json.getText() : "";
+                }
+                json.skipChildren();
+            }
+            return validName(subject.trim());
+        } catch (IOException e) {
+            return Optional.empty();
         }
-        return validName(subject.trim());
-    }
-
-    /** Decodes the escape sequences of a JSON string. */
-    private static String unescape(String json) {
-        return JSON_ESCAPE.matcher(json).replaceAll(escape -> {
-            String code = escape.group(1);
-            String character = switch (code.charAt(0)) {
-                case 'b' -> "\b";
-                case 'f' -> "\f";
-                case 'n' -> "\n";
-                case 'r' -> "\r";
-                case 't' -> "\t";
-                case 'u' -> code.length() == 1 ? code : Character.toString(Integer.parseInt(code, 1, 5, 16));
-                default -> code;
-            };
-            return Matcher.quoteReplacement(character);
-        });
     }
 
     private static Optional<String> validName(String name) {

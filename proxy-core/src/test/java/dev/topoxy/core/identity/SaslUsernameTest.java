@@ -91,13 +91,41 @@ class SaslUsernameTest {
                 .isEmpty();
     }
 
-    /** A token can also contain the subject of an actor (RFC 8693). */
+    @Test
+    void the_last_subject_of_an_oauthbearer_token_counts_like_in_a_broker() {
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer("{\"sub\":\"eve\",\"sub\":\"alice\"}")))
+                .contains("alice");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'sub':'eve','sub':7}",
+                "{'sub':'eve','sub':null}",
+                "{'sub':['eve']}",
+                "{'sub':{'sub':'eve'}}",
+                "['sub':'eve']",
+                "{'sub':'eve'",
+                "{'sub':'e\\ve'}"
+            })
+    void the_user_is_unknown_unless_the_subject_is_a_string_in_a_valid_object(String claims) {
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer(claims.replace('\'', '"'))))
+                .isEmpty();
+    }
+
+    @Test
+    void the_user_of_a_deeply_nested_oauthbearer_token_is_unknown() {
+        String claims = "{\"sub\":\"alice\",\"a\":" + "[".repeat(100) + "]".repeat(100) + "}";
+        assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer(claims))).isEmpty();
+    }
+
     @Test
     void the_user_of_an_incomplete_oauthbearer_token_is_unknown() {
         String incomplete = "{\"sub\":\"alice\",\"a\":\"" + "\\\"".repeat(5_000);
         assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer(incomplete))).isEmpty();
     }
 
+    /** A token can also contain the subject of an actor (RFC 8693). */
     @Test
     void nested_subjects_of_an_oauthbearer_token_are_ignored() {
         assertThat(SaslUsername.claimedBy("OAUTHBEARER", bearer("{\"act\":{\"sub\":\"service\"},\"sub\":\"alice\"}")))
