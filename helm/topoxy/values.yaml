@@ -175,10 +175,10 @@ logLevel: INFO
 logFormat: text
 
 jvm:
-  # Maximum heap size. Each 64m allow about 1,500 connections, or 1,000 with TLS.
-  heap: 64m
-  # Maximum memory for network buffers.
-  directMemory: 256m
+  # Maximum heap size, such as `2g`. By default, 35 % of the memory limit, and at most `1g`.
+  heap: ""
+  # Maximum memory for network buffers. By default, as much as the heap, or `256m` if `jvm.heap` is set.
+  directMemory: ""
   # Additional Java options. To change the garbage collector, start with `-XX:-UseSerialGC`.
   options: []
 
@@ -187,10 +187,10 @@ resources:
   requests:
     cpu: 100m
     memory: 256Mi
-  # Resource limits of each container. A CPU limit would only increase latency. Raise the memory limit together with
-  # `jvm`.
+  # Resource limits of each container. `memory: auto` means 1536Mi for a gateway, which serves 5,000 connections, and
+  # 512Mi for a sidecar. A CPU limit would only increase latency.
   limits:
-    memory: 512Mi
+    memory: auto
 
 # Additional environment variables, for `${VARIABLE}` in settings.
 env: []

@@ -3,11 +3,7 @@ mode: sidecar
 bootstrapServers: kafka:9092
 injection:
   enabled: false
-jvm:
-  directMemory: 128m
 resources:
   requests:
     cpu: 50m
     memory: 160Mi
-  limits:
-    memory: 320Mi

@@ -10,11 +10,7 @@ upstream:
     mechanism: SCRAM-SHA-512
     username: orders
     existingSecret: kafka-user
-jvm:
-  directMemory: 128m
 resources:
   requests:
     cpu: 50m
     memory: 160Mi
-  limits:
-    memory: 320Mi

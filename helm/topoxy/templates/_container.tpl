@@ -28,9 +28,13 @@ runAsGroup: 65532
 
 {{- define "topoxy.command" -}}
 - java
-- -Xms16m
-- -Xmx{{ .Values.jvm.heap }}
-- -XX:MaxDirectMemorySize={{ .Values.jvm.directMemory }}
+{{- with .Values.jvm.heap }}
+- -Xmx{{ . }}
+{{- end }}
+{{- /* Direct memory follows the heap only while the heap follows the container. */}}
+{{- if or .Values.jvm.directMemory .Values.jvm.heap }}
+- -XX:MaxDirectMemorySize={{ .Values.jvm.directMemory | default "256m" }}
+{{- end }}
 {{- if eq .Values.mode "sidecar" }}
 {{- /* Like the profile for sidecars in bin/topoxy. */}}
 - -XX:TieredStopAtLevel=1
@@ -42,6 +46,14 @@ runAsGroup: 65532
 {{ toYaml . }}
 {{- end }}
 - "@topoxy"
+{{- end }}
+
+{{- define "topoxy.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) }}
+{{- if eq (toString (get ($resources.limits | default dict) "memory")) "auto" }}
+{{- $_ := set $resources.limits "memory" (eq .Values.mode "sidecar" | ternary "512Mi" "1536Mi") }}
+{{- end }}
+{{- toYaml $resources }}
 {{- end }}
 
 {{- define "topoxy.env" -}}

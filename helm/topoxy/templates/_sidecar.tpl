@@ -46,7 +46,7 @@ For charts that depend on this one and set `mode: sidecar`:
         command: [java, "@topoxy", health, --probe, startup, --wait, "60", --admin, "http://127.0.0.1:{{ .Values.admin.port }}"]
   {{- end }}
   resources:
-    {{- toYaml .Values.resources | nindent 4 }}
+    {{- include "topoxy.resources" . | nindent 4 }}
   securityContext:
     {{- include "topoxy.securityContext" . | nindent 4 }}
   {{- with include "topoxy.secretMounts" . | trim }}

@@ -96,7 +96,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
-            {{- toYaml .Values.resources | nindent 12 }}
+            {{- include "topoxy.resources" . | nindent 12 }}
           securityContext:
             {{- include "topoxy.securityContext" . | nindent 12 }}
           volumeMounts:

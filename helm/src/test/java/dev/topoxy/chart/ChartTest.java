@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -195,6 +196,26 @@ class ChartTest {
             assertThat(endpoint.path("scheme").asText()).isEqualTo("https");
             assertThat(endpoint.at("/tlsConfig/insecureSkipVerify").asBoolean()).isTrue();
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "jvm: {}                              | 1536Mi | java @topoxy",
+                "jvm: {heap: 2g}                      | 1536Mi | java -Xmx2g -XX:MaxDirectMemorySize=256m @topoxy",
+                "jvm: {directMemory: 1g}              | 1536Mi | java -XX:MaxDirectMemorySize=1g @topoxy",
+                "resources: {limits: {memory: 700Mi}} | 700Mi  | java @topoxy",
+                "resources: {limits: null}            | ''     | java @topoxy"
+            })
+    void java_follows_the_memory_limit_unless_sizes_are_set(String values, String limit, String command) {
+        JsonNode container = Chart.render(GATEWAY + values)
+                .ofKind("Deployment")
+                .findFirst()
+                .orElseThrow()
+                .at("/spec/template/spec/containers/0");
+        assertThat(container.at("/resources/limits/memory").asText()).isEqualTo(limit);
+        assertThat(container.path("command")).extracting(JsonNode::asText).containsExactly(command.split(" ", -1));
     }
 
     @ParameterizedTest

@@ -78,14 +78,14 @@ public final class Topoxy {
 
     /** Sets Netty's system properties, unless the user has set them. */
     private static void tuneNetty() {
-        // Flight recorder events of the allocator would take a quarter of the startup time.
+        // Flight recorder events of the allocator would delay the start.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         // Chunks of 1 MiB instead of 4 MiB. Java zeroes each new chunk, so even a single connection uses the memory of
         // a whole chunk.
         System.getProperties().putIfAbsent("io.netty.allocator.maxOrder", "7");
-        // Buffers start at a cache line. Otherwise, AMD processors need up to six times as long to copy into them.
+        // Buffers start at a cache line. Otherwise, AMD processors need much longer to copy into them.
         System.getProperties().putIfAbsent("io.netty.allocator.directMemoryCacheAlignment", "64");
-        // Sampling buffers for leaks costs 2 to 3 % of the relay's CPU time. The tests check every buffer instead.
+        // Sampling buffers for leaks costs CPU time in the relay. The tests check every buffer instead.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
@@ -158,7 +158,7 @@ public final class Topoxy {
                 return serve(config, file);
             }
             Summary.of(config).forEach(out::println);
-            config.warnings().forEach(warning -> out.println("warning: " + warning));
+            Summary.warnings(config).forEach(warning -> out.println("warning: " + warning));
             out.println("The configuration is valid.");
             return OK;
         } catch (InvalidConfigException e) {
@@ -200,12 +200,7 @@ public final class Topoxy {
         // Registered first, because a signal may arrive during startup.
         try (ProcessSignals signals = ProcessSignals.listen(file.isPresent());
                 RunningProxy proxy = starter.start(config)) {
-            if (file.isPresent()) {
-                reloadUntilStopped(proxy, file.get(), signals);
-            } else {
-                signals.await();
-            }
-            proxy.drain();
+            proxy.serve(file, signals);
         } catch (IOException | PluginLoadException e) {
             err.println("topoxy: " + e.getMessage());
             return CommandException.FAILED;
@@ -213,20 +208,5 @@ public final class Topoxy {
             Thread.currentThread().interrupt();
         }
         return OK;
-    }
-
-    private static void reloadUntilStopped(RunningProxy proxy, ConfigFile file, ProcessSignals signals)
-            throws InterruptedException {
-        while (true) {
-            Optional<ProcessSignals.Request> request = signals.await(ConfigFile.INTERVAL);
-            if (request.filter(ProcessSignals.Request.STOP::equals).isPresent()) {
-                return;
-            }
-            if (request.isPresent() || file.hasChanged()) {
-                proxy.reload(file);
-            } else {
-                proxy.retry(file);
-            }
-        }
     }
 }

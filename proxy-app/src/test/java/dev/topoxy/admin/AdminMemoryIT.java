@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the admin port of a proxy with its default heap and stored descriptions of the maximum size. */
+/** Tests the admin port of a proxy with a heap of 64 MB and stored descriptions of the maximum size. */
 class AdminMemoryIT {
 
     private static final int GROUPS = 12;
@@ -57,7 +57,6 @@ class AdminMemoryIT {
         Path config = Files.writeString(
                 directory.resolve("topoxy.yaml"), """
                 admin: {listen: "%s"}
-                limits: {gc.pause.ms.per.minute: 0}
                 clusters:
                   - bootstrap.servers: 127.0.0.1:%d
                     listen: %s
@@ -65,7 +64,7 @@ class AdminMemoryIT {
                       group.streams.topology.description.class: file
                       plugin.config: {directory: "%s"}
                 """.formatted(admin, broker.getLocalPort(), listen, stored));
-        proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
+        proxy = ProxyProcess.withSmallHeap(config, listen, directory.resolve("proxy.log"));
     }
 
     @AfterEach

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,12 +50,43 @@ class LauncherTest {
     }
 
     @Test
-    void the_default_jvm_options_can_be_replaced() throws Exception {
+    void a_heap_size_keeps_the_other_options_of_the_profile() throws Exception {
         Result result =
                 run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("17"), "TOPOXY_JVM_OPTS", "-Xmx1g -Dx=y"));
         assertThat(result.text().lines())
-                .contains("-Xmx1g", "-Dx=y", "-XX:+ExitOnOutOfMemoryError")
-                .doesNotContain("-XX:+UseSerialGC");
+                .containsSubsequence("-XX:+UseSerialGC", "-Xms16m", "-XX:FreqInlineSize=50", "-Xmx1g", "-Dx=y");
+    }
+
+    /** Uses the real Java, which prints its settings and exits before it looks for the main class. */
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx2g, -XX:InitialHeapSize=16777216 -XX:MaxHeapSize=2147483648 -XX:+UseSerialGC",
+        "-Xmx12m, -XX:MaxHeapSize=12582912",
+        "-XX:MinHeapSize=32m, -XX:MinHeapSize=33554432",
+        "-XX:+UseParallelGC -Xms32m, -XX:InitialHeapSize=33554432 -XX:+UseParallelGC",
+        "-XX:MaxRAM=4g -XX:MaxRAMPercentage=50, -XX:MaxHeapSize=2147483648"
+    })
+    void java_accepts_the_options_of_the_user_after_the_defaults(String options, String effects) throws Exception {
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "TOPOXY_JVM_OPTS",
+                options + " -XX:+PrintCommandLineFlags -version");
+        Result result = run(home.resolve("bin/topoxy"), environment);
+        assertThat(result.exitCode()).as(result.text()).isZero();
+        assertThat(result.text()).contains(effects.split(" ", -1));
+    }
+
+    /** The image has the launcher's options. {@code MaxRAM} simulates the limit of a container. */
+    @ParameterizedTest
+    @CsvSource({"256m, 90", "512m, 180", "1536m, 538", "16g, 1024"})
+    void the_heap_follows_the_memory_limit(String limit, long mebibytes) throws Exception {
+        List<String> options = new ArrayList<>(List.of("-XX:MaxRAM=" + limit, "-XX:+PrintFlagsFinal"));
+        Stream.of(imageOptions()).filter(option -> option.startsWith("-X")).forEach(options::add);
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        options.add("-version");
+        assertThat(run(java, Map.of(), options.toArray(String[]::new)).text())
+                .containsPattern(" MaxHeapSize += " + (mebibytes << 20) + " ");
     }
 
     @Test
@@ -68,7 +101,7 @@ class LauncherTest {
                 new String[] {"run", "--profile", "sidecar", "--config", "a b"},
                 new String[] {"run", "--config", "a b", "--profile=sidecar"})) {
             assertThat(run(program, java, arguments).text().lines())
-                    .contains(fast, "-XX:ArchiveRelocationMode=0", "-Xmx64m")
+                    .contains(fast, "-XX:ArchiveRelocationMode=0")
                     .endsWith("dev.topoxy.app.Topoxy", "run", "--config", "a b");
         }
     }
@@ -151,11 +184,8 @@ class LauncherTest {
     @Test
     void the_container_image_uses_the_same_jvm_options_as_the_launcher() throws Exception {
         Result result = run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("25.0.3")));
-        String[] imageOptions = Files.readString(Path.of("..", "docker", "options", "jvm"))
-                .strip()
-                .split(" ", -1);
         assertThat(result.text().lines().takeWhile(option -> !option.startsWith("-Dtopoxy.home=")))
-                .containsExactly(imageOptions);
+                .containsExactly(imageOptions());
     }
 
     @Test
@@ -182,6 +212,12 @@ class LauncherTest {
         Result none = run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", "", "PATH", tools.toString()));
         assertThat(none.exitCode()).isEqualTo(1);
         assertThat(none.text()).startsWith("topoxy: Java not found. Install Java 17 or newer, or set JAVA_HOME.");
+    }
+
+    private static String[] imageOptions() throws IOException {
+        return Files.readString(Path.of("..", "docker", "options", "jvm"))
+                .strip()
+                .split(" ", -1);
     }
 
     private String java(String version) throws IOException {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends requests that use as much heap as possible to a proxy with the default heap of 64 MB and no throttling. */
+/** Sends requests that use as much heap as possible to a proxy with a heap of 64 MB. */
 @Tag("exclusive")
 class HeapLimitsIT {
 
@@ -56,12 +56,12 @@ class HeapLimitsIT {
         cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
-                limits: {gc.pause.ms.per.minute: 0}
                 clusters:
                   - bootstrap.servers: %s
                     listen: %s
                 """.formatted(cluster.bootstrap(), listen));
-        proxy = ProxyProcess.withConfig(config, listen, Workspace.target("logs").resolve("heap-limits-proxy.log"));
+        proxy = ProxyProcess.withSmallHeap(
+                config, listen, Workspace.target("logs").resolve("heap-limits-proxy.log"));
     }
 
     @AfterAll
@@ -149,9 +149,13 @@ class HeapLimitsIT {
     @Test
     void one_request_can_look_up_the_coordinators_of_200000_groups() throws Exception {
         List<String> groups = IntStream.range(0, 200_000).mapToObj(i -> "g" + i).toList();
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         try (KafkaCluster fresh = KafkaCluster.start(KafkaArtifacts.V4_3);
-                ProxyProcess dedicatedProxy = ProxyProcess.inFrontOf(
-                        fresh.bootstrap(), Workspace.target("logs").resolve("coordinators-proxy.log"));
+                ProxyProcess dedicatedProxy = ProxyProcess.start(
+                        List.of("--bootstrap-servers", fresh.bootstrap(), "--listen", listen),
+                        ProxyProcess.SMALL_HEAP,
+                        listen,
+                        Workspace.target("logs").resolve("coordinators-proxy.log"));
                 RawClient client = RawClient.connect(dedicatedProxy.bootstrap())) {
             Coordinators.awaitReady(fresh);
             FindCoordinatorResponseData found = client.call(

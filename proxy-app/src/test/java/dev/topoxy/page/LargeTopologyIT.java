@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Large topologies on the web page of a proxy with the default heap. Skipped on machines without Chromium. */
+/** Large topologies on the web page of a proxy with a heap of 64 MB. Skipped on machines without Chromium. */
 class LargeTopologyIT {
 
     /** The descriptions are already stored, so the tests need no broker. */
@@ -57,7 +57,7 @@ class LargeTopologyIT {
                       group.streams.topology.description.class: file
                       plugin.config: {directory: %s}
                 """.formatted(admin, NO_BROKER, listen, storeTopologies());
-        proxy = ProxyProcess.withConfig(
+        proxy = ProxyProcess.withSmallHeap(
                 Files.writeString(directory.resolve("topoxy.yaml"), config), listen, directory.resolve("proxy.log"));
     }
 

@@ -66,7 +66,7 @@ class KafkaStoreMemoryIT {
     @TempDir
     Path directory;
 
-    /** Uses the default heap of 64 MB, and 150 MB of descriptions that hardly compress. */
+    /** Uses a heap of 64 MB, and 150 MB of descriptions that hardly compress. */
     @Test
     void a_proxy_with_a_small_heap_works_with_a_topic_larger_than_its_heap() throws Exception {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -79,7 +79,7 @@ class KafkaStoreMemoryIT {
                       plugin.config:
                         topic: store-sidecar
                 """.formatted(cluster.bootstrap(), listen));
-        try (ProxyProcess sidecar = ProxyProcess.withConfig(config, listen, directory.resolve("sidecar.log"));
+        try (ProxyProcess sidecar = ProxyProcess.withSmallHeap(config, listen, directory.resolve("sidecar.log"));
                 ReconnectingMember member = new ReconnectingMember(sidecar.bootstrap(), "sidecar-group")) {
             member.heartbeat();
             assertThat(member.push("before")).isEqualTo(Errors.NONE);

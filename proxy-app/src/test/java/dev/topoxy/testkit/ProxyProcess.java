@@ -28,6 +28,10 @@ public final class ProxyProcess implements ProxyUnderTest {
      */
     public static final int PORTS = 62;
 
+    /** The environment of a proxy with the smallest heap that Topoxy supports. Tests can fill its shares quickly. */
+    public static final Map<String, String> SMALL_HEAP =
+            Map.of("TOPOXY_JVM_OPTS", "-Xmx64m -XX:MaxDirectMemorySize=256m");
+
     private static final String MAIN_CLASS = "dev.topoxy.app.Topoxy";
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
@@ -58,11 +62,15 @@ public final class ProxyProcess implements ProxyUnderTest {
         return start(List.of("--config", file.toString()), Map.of(), listen, log);
     }
 
+    /** Like {@link #withConfig}, but with {@link #SMALL_HEAP}. */
+    public static ProxyProcess withSmallHeap(Path file, String listen, Path log) {
+        return start(List.of("--config", file.toString()), SMALL_HEAP, listen, log);
+    }
+
     /**
      * Starts a proxy with the given arguments and waits until it accepts connections.
      *
-     * @param environment variables to add to those of this JVM; TOPOXY_JVM_OPTS replaces the JVM options of the
-     *     distribution
+     * @param environment variables to add to those of this JVM; TOPOXY_JVM_OPTS adds JVM options
      */
     public static ProxyProcess start(List<String> args, Map<String, String> environment, String listen, Path log) {
         ProxyProcess proxy = new ProxyProcess(args, environment, listen, log);
@@ -73,8 +81,9 @@ public final class ProxyProcess implements ProxyUnderTest {
     private ChildJvm launch() {
         String home = Objects.requireNonNullElse(System.getProperty("topoxy.distribution"), "");
         if (home.isEmpty()) {
+            String options = "-XX:+UseSerialGC -Xms16m -Xmx1g " + environment.getOrDefault("TOPOXY_JVM_OPTS", "");
             return ChildJvm.start(new ChildJvm.Command(
-                    "proxy", productClassPath(), List.of("-Xmx64m", "-XX:+UseSerialGC"), MAIN_CLASS, args, log));
+                    "proxy", productClassPath(), List.of(options.strip().split(" +", -1)), MAIN_CLASS, args, log));
         }
         List<String> line =
                 new ArrayList<>(List.of(Path.of(home, "bin", "topoxy").toString()));

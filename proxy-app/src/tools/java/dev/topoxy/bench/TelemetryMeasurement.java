@@ -55,8 +55,7 @@ final class TelemetryMeasurement implements AutoCloseable {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         proxy = ProxyProcess.start(
                 List.of("--bootstrap-servers", testbed.direct(), "--listen", listen, "--admin-listen", admin),
-                // Unlike TOPOXY_JVM_OPTS, this variable keeps the other options of the profile.
-                Map.of("_JAVA_OPTIONS", "-Xmx160m"),
+                Map.of(),
                 listen,
                 testbed.directory().resolve("telemetry.log"));
         process = new ProcessStats(proxy.jvm().pid());

@@ -49,6 +49,9 @@ class HostileClientsIT {
      */
     private static final boolean CONTROL = Boolean.getBoolean("hostile.control");
 
+    /** Whether the proxy has its default heap instead of 64 MB. */
+    private static final boolean DEFAULT_HEAP = Boolean.getBoolean("hostile.default.heap");
+
     /** How long the clients warm up, and how long their latency is measured without attacks. */
     private static final long QUIET_SECONDS = Math.max(5, Math.round(5 * MINUTES));
 
@@ -228,7 +231,9 @@ class HostileClientsIT {
                     listen: %s
                 %s
                 """.formatted(admin, cluster.bootstrap(), listen, settings));
-        return ProxyProcess.withConfig(config, listen, log);
+        return DEFAULT_HEAP
+                ? ProxyProcess.withConfig(config, listen, log)
+                : ProxyProcess.withSmallHeap(config, listen, log);
     }
 
     private void assertHeapSharesAreFree() throws Exception {

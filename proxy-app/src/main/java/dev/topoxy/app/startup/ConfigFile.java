@@ -5,15 +5,11 @@ import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.core.file.FileChanges;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** The configuration file of a running proxy. Not thread-safe. */
 public final class ConfigFile {
-
-    /** Time between two calls of {@link #hasChanged}. */
-    public static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Path path;
     private final ConfigLoader loader;
@@ -32,7 +28,7 @@ public final class ConfigFile {
     }
 
     /** Returns whether the file has changed since it was read, and is not being written any more. */
-    public boolean hasChanged() {
+    boolean hasChanged() {
         return changes.detect();
     }
 

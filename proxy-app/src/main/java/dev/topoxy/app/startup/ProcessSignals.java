@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,8 @@ public final class ProcessSignals implements AutoCloseable {
     private static final Map<String, Integer> NUMBERS = Map.of("TERM", 15, "INT", 2);
 
     /** What a signal requests. */
-    public enum Request {
+    enum Request {
+        NONE,
         STOP,
         RELOAD
     }
@@ -95,14 +96,9 @@ public final class ProcessSignals implements AutoCloseable {
         requests.add(Request.STOP);
     }
 
-    /** Waits for a signal. */
-    public Request await() throws InterruptedException {
-        return requests.take();
-    }
-
-    /** Waits for a signal until the timeout expires. */
-    public Optional<Request> await(Duration timeout) throws InterruptedException {
-        return Optional.ofNullable(requests.poll(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    /** Waits for a signal until the timeout expires, and then returns {@code NONE}. */
+    Request await(Duration timeout) throws InterruptedException {
+        return Objects.requireNonNullElse(requests.poll(timeout.toMillis(), TimeUnit.MILLISECONDS), Request.NONE);
     }
 
     @Override

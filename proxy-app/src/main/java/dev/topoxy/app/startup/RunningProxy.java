@@ -12,9 +12,9 @@ import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.TlsMetrics;
+import dev.topoxy.app.startup.ProcessSignals.Request;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.DecodeBudget;
-import dev.topoxy.core.server.ClassPreloader;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ProxyServer;
 import dev.topoxy.core.server.RelayHeap;
@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
+
+    /** The time between two checks of the configuration file and the heap. */
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
     private static final Duration RETRY = Duration.ofSeconds(10);
@@ -83,7 +86,11 @@ public final class RunningProxy implements AutoCloseable {
      * @throws PluginLoadException if a plugin cannot be used; the message can be shown to the user
      */
     public static RunningProxy start(ProxyConfig config) throws IOException, PluginLoadException {
-        log.info("topoxy {} on Java {}", Topoxy.version(), Runtime.version());
+        log.info(
+                "topoxy {} on Java {}, with a heap of up to {} MiB",
+                Topoxy.version(),
+                Runtime.version(),
+                Runtime.getRuntime().maxMemory() >> 20);
         RunningProxy proxy = new RunningProxy(config);
         try {
             proxy.start();
@@ -105,13 +112,12 @@ public final class RunningProxy implements AutoCloseable {
         server = Optional.of(ProxyServer.start(started.relay(), relayHeap, clusters, tlsReloader));
         health.listening();
         Summary.of(started).forEach(log::info);
-        started.warnings().forEach(log::warn);
+        Summary.warnings(started).forEach(log::warn);
         started.clusters()
                 .forEach(cluster -> log.info(
                         "Ready. Set bootstrap.servers={} in the applications of cluster '{}'",
                         cluster.listen().advertised(),
                         cluster.name()));
-        ClassPreloader.loadErrors();
     }
 
     /**
@@ -200,18 +206,28 @@ public final class RunningProxy implements AutoCloseable {
     }
 
     /**
-     * Applies a changed configuration file. If the file is invalid or cannot be applied, the proxy logs the reason and
-     * continues with the previous configuration.
+     * Serves clients until a signal stops the proxy, and then closes all connections gracefully. Applies changes of the
+     * file. If it is invalid or cannot be applied, logs the reason and continues with the previous configuration.
      */
-    public void reload(ConfigFile file) {
-        read(file, List.of());
+    public void serve(Optional<ConfigFile> file, ProcessSignals signals) throws InterruptedException {
+        HeapGrowth growth = new HeapGrowth();
+        for (Request request = signals.await(INTERVAL); request != Request.STOP; request = signals.await(INTERVAL)) {
+            growth.check();
+            if (file.isPresent() && (request == Request.RELOAD || file.get().hasChanged())) {
+                read(file.get(), List.of());
+            } else {
+                file.ifPresent(this::retry);
+            }
+        }
+        health.draining();
+        server.orElseThrow().drain(current.drain());
     }
 
     /**
      * Tries again if the last change has failed, because a file that the configuration names may have appeared, or a
-     * port may be free now. Called regularly.
+     * port may be free now.
      */
-    public void retry(ConfigFile file) {
+    private void retry(ConfigFile file) {
         if (System.nanoTime() - lastAttemptNanos < RETRY.toNanos()) {
             return;
         }
@@ -274,7 +290,7 @@ public final class RunningProxy implements AutoCloseable {
                 .filter(cluster -> changed.clusters().stream()
                         .noneMatch(each -> each.name().equals(cluster.name())))
                 .forEach(cluster -> log.info("cluster '{}': removed", cluster.name()));
-        changed.warnings().forEach(log::warn);
+        Summary.warnings(changed).forEach(log::warn);
         List<String> later = changed.restartSettings(started);
         if (!later.isEmpty()) {
             log.warn("Restart the proxy to apply the changes to {}", String.join(", ", later));
@@ -311,12 +327,6 @@ public final class RunningProxy implements AutoCloseable {
                     e.getMessage(),
                     RETRY.toSeconds());
         }
-    }
-
-    /** Closes all connections gracefully. Returns when none is left, or soon after the configured deadline. */
-    public void drain() throws InterruptedException {
-        health.draining();
-        server.orElseThrow().drain(current.drain());
     }
 
     /**

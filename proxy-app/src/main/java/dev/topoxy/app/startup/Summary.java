@@ -1,6 +1,8 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.MemoryWarnings;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
@@ -9,6 +11,7 @@ import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
+import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +33,14 @@ public final class Summary {
                         + config.admin().tls().map(Summary::clientCertificates).orElse("")
                         + (config.admin().token().isPresent() ? ", with a token" : "")));
         return sentences;
+    }
+
+    /** Returns the warnings about the configuration itself, and about limits that this process has no memory for. */
+    public static List<String> warnings(ProxyConfig config) {
+        Heap heap = Heap.of(Runtime.getRuntime().maxMemory());
+        List<String> warnings = new ArrayList<>(config.warnings());
+        warnings.addAll(MemoryWarnings.of(config, heap, PlatformDependent.maxDirectMemory()));
+        return warnings;
     }
 
     static String of(ClusterConfig cluster) {
