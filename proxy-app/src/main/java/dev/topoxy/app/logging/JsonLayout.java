@@ -15,7 +15,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     @Override
     public String doLayout(ILoggingEvent event) {
         Json.Members members = Json.object()
-                .with("timestamp", UtcTimestamp.format(event.getTimeStamp()))
+                .with("timestamp", TextLayout.TIMESTAMP.format(event.getInstant()))
                 .with("level", event.getLevel().toString())
                 .with("logger", event.getLoggerName())
                 .with("thread", event.getThreadName())

@@ -7,8 +7,8 @@ import ch.qos.logback.core.CoreConstants;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects SLF4J to Logback without searching the class path for a provider and a configuration, which would take a
- * quarter of the startup time. Uses {@link LogbackConfigurator}, or Logback's usual initialization if
+ * Connects SLF4J to Logback without searching the class path for a provider and a configuration, which would delay the
+ * start. Uses {@link LogbackConfigurator}, or Logback's usual initialization if
  * {@code -Dlogback.configurationFile} is set.
  */
 public final class LogbackProvider extends LogbackServiceProvider {

@@ -5,19 +5,26 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import dev.topoxy.core.log.LogText;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 
 /**
  * Formats each event as a line with UTC time, level, class and message. Text from clients cannot forge lines: control
  * characters are escaped, and the lines of a stack trace start with a bar. Does not use Logback's pattern layout,
- * because initializing that takes a tenth of the startup time.
+ * which is slow to initialize.
  */
 final class TextLayout extends LayoutBase<ILoggingEvent> {
+    /** Formats times like {@code 2026-01-02T03:04:05.678Z}. */
+    static final DateTimeFormatter TIMESTAMP =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
     private static final int LEVEL_WIDTH = 5;
     private static final String LINE_END = System.lineSeparator();
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        StringBuilder line = new StringBuilder(128).append(UtcTimestamp.format(event.getTimeStamp()));
+        StringBuilder line = new StringBuilder(128).append(TIMESTAMP.format(event.getInstant()));
         String level = event.getLevel().toString();
         line.append(' ').append(level).append(" ".repeat(LEVEL_WIDTH + 1 - level.length()));
         String logger = event.getLoggerName();

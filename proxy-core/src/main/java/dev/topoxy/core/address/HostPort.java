@@ -2,7 +2,6 @@ package dev.topoxy.core.address;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An unresolved network address.
@@ -47,17 +46,6 @@ public record HostPort(String host, int port) {
     /** Returns whether both addresses are equal. Ignores the case of the host name and a trailing dot. */
     public boolean sameAs(HostPort other) {
         return port == other.port && canonical(host).equals(canonical(other.host));
-    }
-
-    // Written by hand, like hashCode: Java links a record's generated methods at run time, which slows every start.
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HostPort that && port == that.port && host.equals(that.host);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * host.hashCode() + port;
     }
 
     private static String canonical(String host) {

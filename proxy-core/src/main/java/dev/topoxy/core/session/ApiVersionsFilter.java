@@ -5,13 +5,13 @@ import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.core.wire.ErrorCodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Advertises the API versions that the broker supports. A filter can change the versions of its API. If responses of an
@@ -57,14 +57,15 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
      * age would send, and the client retries with a supported version. Source: KIP-35, KIP-511.
      */
     static ApiVersionsResponseData unsupportedVersion() {
-        ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(ErrorCodes.UNSUPPORTED_VERSION);
+        ApiVersionsResponseData response =
+                new ApiVersionsResponseData().setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         offer(response, ApiKeys.API_VERSIONS.id, Optional.of(ApiVersionRange.supported(ApiKeys.API_VERSIONS)));
         return response;
     }
 
     private ApiVersionsResponseData adjust(ApiVersionsResponseData response) {
         BrokerApis broker = BrokerApis.of(response);
-        if (response.errorCode() == ErrorCodes.NONE) {
+        if (response.errorCode() == Errors.NONE.code()) {
             connection.setBrokerApis(broker);
             for (Filter<?, ?> filter : connection.chains()) {
                 offer(response, filter.apiKey().id, filter.offer(broker));

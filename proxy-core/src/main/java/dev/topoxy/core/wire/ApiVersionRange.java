@@ -2,7 +2,6 @@ package dev.topoxy.core.wire;
 
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A range of versions of one API.
@@ -36,17 +35,6 @@ public record ApiVersionRange(short min, short max) {
         short low = (short) Math.max(min, other.min);
         short high = (short) Math.min(max, other.max);
         return low <= high ? Optional.of(new ApiVersionRange(low, high)) : Optional.empty();
-    }
-
-    /** Written by hand, like {@link #hashCode}: generating a record's methods at run time delays the first client. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ApiVersionRange range && min == range.min && max == range.max;
-    }
-
-    @Override
-    public int hashCode() {
-        return min << Short.SIZE | max;
     }
 
     @Override

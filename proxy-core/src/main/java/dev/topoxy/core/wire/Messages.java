@@ -10,6 +10,7 @@ import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
@@ -106,7 +107,7 @@ public final class Messages {
      * (KIP-35).
      */
     private static short apiVersionsBodyVersion(short errorCode, short version) {
-        return errorCode == ErrorCodes.UNSUPPORTED_VERSION ? 0 : version;
+        return errorCode == Errors.UNSUPPORTED_VERSION.code() ? 0 : version;
     }
 
     /** Encodes a response frame, including the size field. The caller must release it. */
