@@ -45,7 +45,7 @@ public final class ConfigReference {
             |---|---|
             | `TOPOXY_LOG_LEVEL` | `ERROR`, `WARN`, `INFO` (default), `DEBUG` or `TRACE` |
             | `TOPOXY_LOG_FORMAT` | `text` (default) or `json`, see [Logs](operations.md#logs) |
-            | `TOPOXY_JVM_OPTS` | replaces the Java options of `bin/topoxy`; in the container image, set `JDK_JAVA_OPTIONS` to add options |
+            | `TOPOXY_JVM_OPTS` | additional [Java options](operations.md#java-options) for `bin/topoxy`; in the container image, set `JDK_JAVA_OPTIONS` |
             """;
 
     private ConfigReference() {}

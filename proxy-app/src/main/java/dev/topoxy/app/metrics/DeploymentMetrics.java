@@ -3,7 +3,6 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import java.util.List;
-import java.util.Locale;
 
 /** Counts the deployments of changed topologies in one cluster. */
 public final class DeploymentMetrics implements MetricSource {
@@ -21,7 +20,7 @@ public final class DeploymentMetrics implements MetricSource {
         List<Deployment> all = deployments.all();
         for (Deployment.State state : Deployment.State.values()) {
             long count = all.stream().filter(each -> each.state() == state).count();
-            out.add(Metric.DEPLOYMENTS, count, cluster, state.name().toLowerCase(Locale.ROOT));
+            out.add(Metric.DEPLOYMENTS, count, cluster, state);
         }
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.completed(), cluster, "completed");
         out.add(Metric.DEPLOYMENTS_ENDED, deployments.refused(), cluster, "refused");

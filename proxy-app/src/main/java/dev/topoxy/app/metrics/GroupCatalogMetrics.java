@@ -4,7 +4,6 @@ import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.DescriptionState;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.Problem;
-import java.util.Locale;
 import java.util.Map;
 
 /** Reports the groups of a cluster by state, their problems by kind, and the content and lag of its store. */
@@ -21,19 +20,11 @@ public final class GroupCatalogMetrics implements MetricSource {
         GroupCatalog catalog = applications.groups();
         Map<Problem.Kind, Integer> problems = applications.problemCounts();
         for (Problem.Kind kind : Problem.Kind.values()) {
-            out.add(
-                    Metric.APPLICATION_PROBLEMS,
-                    problems.getOrDefault(kind, 0),
-                    catalog.cluster(),
-                    kind.name().toLowerCase(Locale.ROOT));
+            out.add(Metric.APPLICATION_PROBLEMS, problems.getOrDefault(kind, 0), catalog.cluster(), kind);
         }
         Map<DescriptionState, Integer> counts = catalog.counts();
         for (DescriptionState state : DescriptionState.values()) {
-            out.add(
-                    Metric.GROUPS,
-                    counts.getOrDefault(state, 0),
-                    catalog.cluster(),
-                    state.name().toLowerCase(Locale.ROOT));
+            out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);
         }
         out.add(Metric.DESCRIPTIONS, catalog.storedCount(), catalog.cluster());
         out.add(Metric.STORE_LOADED, catalog.isLoaded() ? 1 : 0, catalog.cluster());

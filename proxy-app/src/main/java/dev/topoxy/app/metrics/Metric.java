@@ -6,7 +6,7 @@ import java.util.List;
 public enum Metric {
     BUILD(
             "topoxy_build_info",
-            Kind.INFO,
+            Kind.GAUGE,
             "Always 1. The labels contain the Topoxy and Java versions.",
             "version",
             "java"),
@@ -125,7 +125,7 @@ public enum Metric {
     HEAP_SHARE_REJECTIONS(
             "topoxy_heap_share_rejections",
             Kind.COUNTER,
-            "Requests or connections that were rejected because the owner's share of the heap was full.",
+            "How often something did not fit into the owner's share of the heap. See [Heap](operations.md#heap).",
             "owner"),
     THROTTLING("topoxy_throttling", Kind.GAUGE, "Deprecated. Always 0."),
     AGGREGATION_BUDGET(
@@ -213,18 +213,9 @@ public enum Metric {
 
     /** The Prometheus type of a metric. */
     enum Kind {
-        COUNTER("counter", "_total"),
-        GAUGE("gauge", ""),
-        HISTOGRAM("histogram", ""),
-        INFO("gauge", "");
-
-        private final String text;
-        private final String suffix;
-
-        Kind(String text, String suffix) {
-            this.text = text;
-            this.suffix = suffix;
-        }
+        COUNTER,
+        GAUGE,
+        HISTOGRAM
     }
 
     private final String base;
@@ -241,7 +232,7 @@ public enum Metric {
 
     /** Returns the name in the Prometheus text format, including the suffix of counters. */
     public String exposedName() {
-        return base + kind.suffix;
+        return kind == Kind.COUNTER ? base + "_total" : base;
     }
 
     /** Returns the name without a suffix. */
@@ -251,10 +242,6 @@ public enum Metric {
 
     Kind kind() {
         return kind;
-    }
-
-    String kindText() {
-        return kind.text;
     }
 
     String help() {

@@ -1,6 +1,7 @@
 package dev.topoxy.app.metrics;
 
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Generates docs/metrics.md from {@link Metric}. */
@@ -56,6 +57,7 @@ final class MetricsReference {
 
     private static String row(Metric metric) {
         String labels = metric.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
-        return "| `%s` | %s | %s | %s |\n".formatted(metric.exposedName(), metric.kindText(), labels, metric.help());
+        return "| `%s` | %s | %s | %s |\n"
+                .formatted(metric.exposedName(), metric.kind().name().toLowerCase(Locale.ROOT), labels, metric.help());
     }
 }

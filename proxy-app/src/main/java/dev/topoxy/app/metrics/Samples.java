@@ -1,6 +1,5 @@
 package dev.topoxy.app.metrics;
 
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -8,12 +7,15 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Collects the values of one scrape, grouped by metric. */
 public final class Samples {
@@ -25,9 +27,9 @@ public final class Samples {
     /**
      * Adds the value of a counter or gauge.
      *
-     * @param labels label values, in the order of {@link Metric#labels()}
+     * @param labels label values, in the order of {@link Metric#labels()}; enum constants appear in lower case
      */
-    public void add(Metric metric, long value, String... labels) {
+    public void add(Metric metric, long value, Object... labels) {
         if (metric.kind() == Metric.Kind.COUNTER) {
             counters.computeIfAbsent(metric, unknown -> new ArrayList<>())
                     .add(CounterDataPointSnapshot.builder()
@@ -44,41 +46,33 @@ public final class Samples {
     }
 
     /** Adds the values of a histogram. */
-    public void add(Metric metric, TimeHistogram times, String... labels) {
+    void add(Metric metric, TimeHistogram times, Object... labels) {
         histograms
                 .computeIfAbsent(metric, unknown -> new ArrayList<>())
                 .add(HistogramDataPointSnapshot.builder()
-                        .classicHistogramBuckets(
-                                ClassicHistogramBuckets.of(TimeHistogram.boundsInSeconds(), times.counts()))
+                        .classicHistogramBuckets(times.buckets())
                         .sum(times.sumInSeconds())
                         .labels(labels(metric, labels))
                         .build());
     }
 
-    private static Labels labels(Metric metric, String... values) {
-        return Labels.of(metric.labels().toArray(String[]::new), values);
+    private static Labels labels(Metric metric, Object... values) {
+        return Labels.of(metric.labels(), Stream.of(values).map(Samples::text).toList());
+    }
+
+    private static String text(Object label) {
+        return label instanceof Enum<?> constant ? constant.name().toLowerCase(Locale.ROOT) : label.toString();
     }
 
     MetricSnapshots snapshots() {
         List<MetricSnapshot> all = new ArrayList<>();
-        counters.forEach((metric, points) -> {
-            CounterSnapshot.Builder counter =
-                    CounterSnapshot.builder().name(metric.base()).help(metric.help());
-            points.forEach(counter::dataPoint);
-            all.add(counter.build());
-        });
-        gauges.forEach((metric, points) -> {
-            GaugeSnapshot.Builder gauge =
-                    GaugeSnapshot.builder().name(metric.base()).help(metric.help());
-            points.forEach(gauge::dataPoint);
-            all.add(gauge.build());
-        });
-        histograms.forEach((metric, points) -> {
-            HistogramSnapshot.Builder histogram =
-                    HistogramSnapshot.builder().name(metric.base()).help(metric.help());
-            points.forEach(histogram::dataPoint);
-            all.add(histogram.build());
-        });
+        counters.forEach((metric, points) -> all.add(new CounterSnapshot(metadata(metric), points)));
+        gauges.forEach((metric, points) -> all.add(new GaugeSnapshot(metadata(metric), points)));
+        histograms.forEach((metric, points) -> all.add(new HistogramSnapshot(metadata(metric), points)));
         return new MetricSnapshots(all);
+    }
+
+    private static MetricMetadata metadata(Metric metric) {
+        return new MetricMetadata(metric.base(), metric.help());
     }
 }

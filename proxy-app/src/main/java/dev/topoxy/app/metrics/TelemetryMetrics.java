@@ -2,23 +2,20 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.filters.telemetry.DropReason;
 import dev.topoxy.filters.telemetry.TelemetryListener;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /** Counts the metrics that clients of one cluster push. */
-public final class TelemetryMetrics implements TelemetryListener, MetricSource {
-
-    private final String cluster;
-    private final TimeHistogram stored = new TimeHistogram();
-    private final Map<DropReason, LongAdder> dropped = new ConcurrentHashMap<>();
-
-    private final LongAdder forwarded = new LongAdder();
-    private final LongAdder forwardingFailed = new LongAdder();
+public final class TelemetryMetrics extends ClusterMeters implements TelemetryListener {
+    private final TimeHistogram stored = histogram(Metric.TELEMETRY);
+    private final Function<DropReason, LongAdder> dropped =
+            byKey(List.of(), reason -> counter(Metric.TELEMETRY_DROPPED, reason));
+    private final LongAdder forwarded = counter(Metric.TELEMETRY_FORWARDED);
+    private final LongAdder forwardingFailed = counter(Metric.TELEMETRY_FORWARDING_FAILED);
 
     public TelemetryMetrics(String cluster) {
-        this.cluster = cluster;
+        super(cluster);
     }
 
     @Override
@@ -28,7 +25,7 @@ public final class TelemetryMetrics implements TelemetryListener, MetricSource {
 
     @Override
     public void pushDropped(DropReason reason) {
-        dropped.computeIfAbsent(reason, unknown -> new LongAdder()).increment();
+        dropped.apply(reason).increment();
     }
 
     @Override
@@ -39,14 +36,5 @@ public final class TelemetryMetrics implements TelemetryListener, MetricSource {
     @Override
     public void forwardingFailed(int pushes) {
         forwardingFailed.add(pushes);
-    }
-
-    @Override
-    public void collect(Samples out) {
-        out.add(Metric.TELEMETRY, stored, cluster);
-        dropped.forEach((reason, count) -> out.add(
-                Metric.TELEMETRY_DROPPED, count.sum(), cluster, reason.name().toLowerCase(Locale.ROOT)));
-        out.add(Metric.TELEMETRY_FORWARDED, forwarded.sum(), cluster);
-        out.add(Metric.TELEMETRY_FORWARDING_FAILED, forwardingFailed.sum(), cluster);
     }
 }

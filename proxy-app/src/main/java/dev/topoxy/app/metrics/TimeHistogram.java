@@ -1,69 +1,38 @@
 package dev.topoxy.app.metrics;
 
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** A histogram of durations with fixed buckets. Recording a value takes two additions. Thread-safe. */
-public final class TimeHistogram {
+final class TimeHistogram {
+    private static final double NANOS_PER_SECOND = 1e9;
 
-    private static final long MICROS = 1_000;
-    private static final long MILLIS = 1_000 * MICROS;
-
-    private static final long[] BOUNDS = {
-        500 * MICROS,
-        MILLIS,
-        2_500 * MICROS,
-        5 * MILLIS,
-        10 * MILLIS,
-        25 * MILLIS,
-        50 * MILLIS,
-        100 * MILLIS,
-        250 * MILLIS,
-        500 * MILLIS,
-        1_000 * MILLIS,
-        2_500 * MILLIS,
-        5_000 * MILLIS,
-        10_000 * MILLIS,
-        30_000 * MILLIS
+    /** The upper bounds of the buckets in seconds. */
+    private static final double[] BOUNDS = {
+        0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, Double.POSITIVE_INFINITY
     };
 
-    private final LongAdder[] counts = new LongAdder[BOUNDS.length + 1];
+    private final LongAdder[] counts =
+            Stream.generate(LongAdder::new).limit(BOUNDS.length).toArray(LongAdder[]::new);
     private final LongAdder sum = new LongAdder();
 
-    public TimeHistogram() {
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = new LongAdder();
-        }
-    }
-
-    public void record(long nanos) {
+    void record(long nanos) {
+        double seconds = nanos / NANOS_PER_SECOND;
         int bucket = 0;
-        while (bucket < BOUNDS.length && nanos > BOUNDS[bucket]) {
+        while (seconds > BOUNDS[bucket]) {
             bucket++;
         }
         counts[bucket].increment();
         sum.add(nanos);
     }
 
-    /** Returns the upper bounds of the buckets in seconds. The last one is infinite. */
-    static double[] boundsInSeconds() {
-        double[] seconds = new double[BOUNDS.length + 1];
-        for (int i = 0; i < BOUNDS.length; i++) {
-            seconds[i] = BOUNDS[i] / 1e9;
-        }
-        seconds[BOUNDS.length] = Double.POSITIVE_INFINITY;
-        return seconds;
-    }
-
-    /** Returns the number of values in each bucket. */
-    long[] counts() {
-        long[] values = new long[counts.length];
-        for (int i = 0; i < counts.length; i++) {
-            values[i] = counts[i].sum();
-        }
-        return values;
+    ClassicHistogramBuckets buckets() {
+        return ClassicHistogramBuckets.of(
+                BOUNDS, Stream.of(counts).mapToLong(LongAdder::sum).toArray());
     }
 
     double sumInSeconds() {
-        return sum.sum() / 1e9;
+        return sum.sum() / NANOS_PER_SECOND;
     }
 }
