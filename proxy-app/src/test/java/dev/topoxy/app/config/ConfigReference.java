@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /** Generates the configuration reference from the sections, as Markdown. */
-public final class ConfigReference {
+final class ConfigReference {
     private static final String HEAD = """
             # Configuration
 
@@ -51,7 +51,7 @@ public final class ConfigReference {
     private ConfigReference() {}
 
     /** The whole document. */
-    public static String markdown() {
+    static String markdown() {
         String options = Arrays.stream(CommandLineSetting.values())
                 .map(setting -> "| `" + setting.option() + "` | `"
                         + setting.key().name() + "` of `" + setting.section().path() + "` |")
