@@ -1,8 +1,8 @@
 package dev.topoxy.jmh;
 
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoader;
@@ -59,7 +59,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
     public int groups;
 
     private Path directory;
-    private TopologyDescriptionFilters filters;
+    private Feature filters;
+    private TopologyDescriptionService opened;
     private Member[] members;
 
     /** The connection of a member, with its heartbeat and the response of the broker. */
@@ -87,7 +88,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);
             }
         }
-        filters = new TopologyDescriptionFilters(service, TopologyDescriptionSettings.memory());
+        filters = StubConnection.descriptions(service);
+        opened = service;
         members = new Member[MEMBERS];
         for (int i = 0; i < MEMBERS; i++) {
             members[i] = member(documents.get(i % groups), i);
@@ -140,7 +142,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 .setHeartbeatIntervalMs(5000)
                 .setStatus(List.of());
         StubConnection connection = new StubConnection(accepted);
-        Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> filter = filter(connection);
+        Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> filter =
+                connection.chain(filters, API);
         if (filter.handle(request, connection).join().topologyDescriptionRequired()) {
             throw new IllegalStateException("the store does not know " + document.groupId());
         }
@@ -154,16 +157,6 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 Messages.requestFrame(
                         ALLOCATOR, header, request.setMemberEpoch(1).setTopology(null)),
                 Messages.responseFrame(ALLOCATOR, API, (short) 0, 1, accepted).skipBytes(Integer.BYTES));
-    }
-
-    @SuppressWarnings("unchecked")
-    private Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> filter(
-            StubConnection connection) {
-        return (Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData>)
-                filters.create(connection).stream()
-                        .filter(each -> each.apiKey() == API)
-                        .findFirst()
-                        .orElseThrow();
     }
 
     @Benchmark
@@ -192,7 +185,7 @@ public class HeartbeatsOfManyGroupsBenchmark {
 
     @TearDown
     public void empty() throws IOException {
-        filters.close();
+        opened.close();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
                 Files.delete(file);

@@ -3,11 +3,22 @@ package dev.topoxy.jmh;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.FilterChain;
+import dev.topoxy.core.filter.Observers;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.group.GroupRegistry;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,8 +101,31 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
     }
 
     @Override
-    public <R extends ApiMessage> CompletableFuture<R> sendBatchToBroker(ApiMessage request, short version) {
-        return sendToBroker(request, version);
+    public boolean tryReserve(long bytes) {
+        return true;
+    }
+
+    /** Returns the features that serve descriptions from a store. */
+    static Feature descriptions(TopologyDescriptionService store) {
+        GroupRegistry groups = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
+        var filters = new TopologyDescriptionFilters(
+                store,
+                TopologyDescriptionSettings.memory(),
+                groups,
+                TopologyListener.NONE,
+                HeapShare.unlimited(),
+                System::nanoTime);
+        return Feature.inOrder(List.of(filters.restarts(), filters, groups));
+    }
+
+    /** Attaches features to this connection, and returns their filters for one API. */
+    @SuppressWarnings("unchecked")
+    <Q extends ApiMessage, R extends ApiMessage> Filter<Q, R> chain(Feature features, ApiKeys api) {
+        Observers observers = new Observers(features.observers(this), HeapShare.unlimited(), header -> this);
+        return (Filter<Q, R>) FilterChain.of(features.filters(this), observers).stream()
+                .filter(chain -> chain.apiKey() == api)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

@@ -1,9 +1,8 @@
 package dev.topoxy.jmh;
 
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
-import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -59,8 +58,7 @@ public class TopologyBenchmark {
 
     @Setup
     public void fill() {
-        TopologyDescriptionFilters filters =
-                new TopologyDescriptionFilters(new Stored(description()), TopologyDescriptionSettings.memory());
+        Feature filters = StubConnection.descriptions(new Stored(description()));
         StreamsGroupHeartbeatRequestData request = new StreamsGroupHeartbeatRequestData()
                 .setGroupId(GROUP)
                 .setMemberId("member-1")
@@ -72,7 +70,7 @@ public class TopologyBenchmark {
                 .setHeartbeatIntervalMs(5000)
                 .setStatus(List.of());
         heartbeats = new StubConnection(accepted);
-        heartbeatFilter = find(filters, heartbeats, ApiKeys.STREAMS_GROUP_HEARTBEAT);
+        heartbeatFilter = heartbeats.chain(filters, ApiKeys.STREAMS_GROUP_HEARTBEAT);
         heartbeatFilter.handle(request, heartbeats).join();
         heartbeat = encode(request.setMemberEpoch(1).setTopology(null), ApiKeys.STREAMS_GROUP_HEARTBEAT, 1);
         heartbeatResponse = response(ApiKeys.STREAMS_GROUP_HEARTBEAT, accepted);
@@ -87,7 +85,7 @@ public class TopologyBenchmark {
                                         .setSubtopologyId("0")
                                         .setSourceTopics(List.of("in")))))));
         describes = new StubConnection(described);
-        describeFilter = find(filters, heartbeats, ApiKeys.STREAMS_GROUP_DESCRIBE);
+        describeFilter = heartbeats.chain(filters, ApiKeys.STREAMS_GROUP_DESCRIBE);
         describe = encode(
                 new StreamsGroupDescribeRequestData()
                         .setGroupIds(List.of(GROUP))
@@ -134,15 +132,6 @@ public class TopologyBenchmark {
     /** Returns the frame of the broker, without its size field. */
     private static ByteBuf response(ApiKeys api, ApiMessage message) {
         return Messages.responseFrame(ALLOCATOR, api, (short) 0, 1, message).skipBytes(Integer.BYTES);
-    }
-
-    @SuppressWarnings("unchecked")
-    private static <Q extends ApiMessage, R extends ApiMessage> Filter<Q, R> find(
-            TopologyDescriptionFilters filters, StubConnection connection, ApiKeys api) {
-        return (Filter<Q, R>) filters.create(connection).stream()
-                .filter(each -> each.apiKey() == api)
-                .findFirst()
-                .orElseThrow();
     }
 
     private static StreamsGroupHeartbeatRequestData.Topology topology() {

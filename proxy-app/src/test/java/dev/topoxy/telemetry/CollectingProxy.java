@@ -16,16 +16,13 @@ import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.TlsReloader;
-import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
-import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.telemetry.DropReason;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetryListener;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
+import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.ProxyUnderTest;
@@ -52,22 +49,14 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private final TlsReloader tls = new TlsReloader();
     private final Map<DropReason, AtomicLong> dropped = new ConcurrentHashMap<>();
     private final LongAdder stored = new LongAdder();
-    private final TopologyDescriptionFilters topologies;
+    private final TestFilters topologies;
     private final HeapShare share = HeapShare.ofBytes(20 << 20);
     private final TelemetryFilters telemetry;
     private final ProxyServer server;
 
     CollectingProxy(String bootstrapServers) throws Exception {
-        topologies = TopologyDescriptionFilters.create(
-                "main",
-                bootstrapServers,
-                TopologyDescriptionSettings.memory(),
-                TopologyChangeSettings.OFF,
-                Optional.empty(),
-                PluginListener.NONE,
-                TopologyListener.NONE,
-                HeapShare.unlimited(),
-                HeapShare.unlimited());
+        topologies = TestFilters.open(TopologyDescriptionSettings.memory(), Optional.empty());
+
         telemetry = new TelemetryFilters(
                 "main",
                 new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),
@@ -86,9 +75,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        Feature.inOrder(List.of(
-                                topologies.withListener(telemetry.heartbeatListener()),
-                                telemetry.factory(topologies.groups()::mayHaveMember))),
+                        Feature.inOrder(List.of(topologies, telemetry.feature(topologies.groups()::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
     }

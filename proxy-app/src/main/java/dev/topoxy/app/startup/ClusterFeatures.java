@@ -16,9 +16,14 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
-import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.deploy.DeploymentFilters;
+import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.plugin.DescriptionServices;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.fleet.Fleet;
@@ -42,9 +47,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final Heap heap;
     private final Health health;
     private final RelayListener relayListener;
-    private final Optional<TopologyDescriptionFilters> topologies;
+    private final Optional<TopologyDescriptionService> store;
+    private final RollingDeployments deployments;
     private final Optional<TelemetryFilters> telemetry;
-    private final Feature filters;
+    private final Feature features;
     private final Fleet fleet;
     private final Optional<Applications> applications;
     private final List<MetricSource> metrics = new ArrayList<>();
@@ -61,30 +67,32 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         this.heap = heap;
         this.health = health;
         relayListener = counting ? register(new RelayMetrics(config.name())) : RelayListener.NONE;
-        topologies = startTopologies();
+        GroupRegistry groups = new GroupRegistry(heap.groups(), System::nanoTime);
+        deployments = new RollingDeployments(
+                config.topologyDescription().isPresent() ? config.topologyChanges() : TopologyChangeSettings.OFF,
+                heap.groups(),
+                System::nanoTime,
+                InstantSource.system());
+        Optional<TopologyDescriptionFilters> descriptions = startDescriptions(groups);
+        store = descriptions.map(TopologyDescriptionFilters::service);
         try {
             telemetry = startTelemetry();
         } catch (RuntimeException e) {
-            topologies.ifPresent(TopologyDescriptionFilters::close);
+            store.ifPresent(TopologyDescriptionService::close);
             throw e;
         }
-        GroupRegistry groups = topologies
-                .map(TopologyDescriptionFilters::groups)
-                .orElseGet(() -> new GroupRegistry(heap.groups(), System::nanoTime));
         fleet = startFleet(groups);
-        filters = combineFilters();
-        Optional<TopologyHistory> history = topologies.flatMap(TopologyDescriptionFilters::history);
+        features = attach(groups, descriptions);
+        Optional<TopologyHistory> history = store.flatMap(TopologyDescriptionService::history);
         GroupCatalog catalog = new GroupCatalog(
                 config.name(),
                 groups,
                 history,
-                name -> topologies.flatMap(created -> created.deployments().find(name)),
-                name -> topologies
-                        .map(created -> created.deployments().allowed(name))
-                        .orElse(TopologyChanges.REJECT),
+                deployments::find,
+                deployments::allowed,
                 summaries,
                 InstantSource.system());
-        applications = topologies.isEmpty() && telemetry.isEmpty()
+        applications = store.isEmpty() && telemetry.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Applications(
                         catalog,
@@ -92,30 +100,42 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE),
                         InstantSource.system()));
         applications.map(GroupCatalogMetrics::new).ifPresent(metrics::add);
-        history.ifPresent(store -> health.addOptional(
+        history.ifPresent(kept -> health.addOptional(
                 storeCondition(),
-                () -> store.isLoaded()
+                () -> kept.isLoaded()
                         ? Optional.empty()
                         : Optional.of("The store has not been read completely. Descriptions may be missing.")));
     }
 
-    private Optional<TopologyDescriptionFilters> startTopologies() throws PluginLoadException {
+    /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
+    private Feature attach(GroupRegistry groups, Optional<TopologyDescriptionFilters> descriptions) {
+        return Feature.inOrder(List.of(
+                descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
+                descriptions
+                        .<Feature>map(each -> new DeploymentFilters(deployments, each))
+                        .orElse(Feature.NONE),
+                descriptions.map(Feature.class::cast).orElse(Feature.NONE),
+                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
+                descriptions.isPresent() || telemetry.isPresent() ? groups : Feature.NONE));
+    }
+
+    private Optional<TopologyDescriptionFilters> startDescriptions(GroupRegistry groups) throws PluginLoadException {
         if (config.topologyDescription().isEmpty()) {
             return Optional.empty();
         }
+        TopologyDescriptionSettings settings = config.topologyDescription().get();
         TopologyMetrics counted = register(new TopologyMetrics(config.name()));
-        TopologyDescriptionFilters created = TopologyDescriptionFilters.create(
+        register(new DeploymentMetrics(config.name(), deployments));
+        TopologyDescriptionService service = DescriptionServices.open(
                 config.name(),
                 bootstrapServers(),
-                config.topologyDescription().get(),
-                config.topologyChanges(),
+                settings,
                 config.openLineage(),
-                counted,
                 counted,
                 heap.store(),
                 heap.groups());
-        metrics.add(new DeploymentMetrics(config.name(), created.deployments()));
-        return Optional.of(created);
+        return Optional.of(
+                new TopologyDescriptionFilters(service, settings, groups, counted, heap.groups(), System::nanoTime));
     }
 
     private Optional<TelemetryFilters> startTelemetry() {
@@ -140,18 +160,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA))
                 .ifPresent(settings -> created.join(config.name(), settings.pluginConfig(), bootstrapServers()));
         return created;
-    }
-
-    private Feature combineFilters() {
-        if (telemetry.isEmpty()) {
-            return topologies.isPresent() ? topologies.get() : Feature.NONE;
-        }
-        TelemetryFilters collecting = telemetry.get();
-        return Feature.inOrder(List.of(
-                topologies
-                        .map(each -> each.withListener(collecting.heartbeatListener()))
-                        .orElseGet(collecting::streamsHeartbeatFactory),
-                collecting.factory(fleet::mayHaveMember)));
     }
 
     private String bootstrapServers() {
@@ -182,12 +190,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     /** Applies the settings that can change while these features keep running. */
     void configure(ClusterConfig changed) {
-        topologies.ifPresent(running -> running.deployments().configure(changed.topologyChanges()));
+        store.ifPresent(running -> deployments.configure(changed.topologyChanges()));
     }
 
-    /** Returns the factory for the filters of each connection. */
-    Feature filters() {
-        return filters;
+    Feature features() {
+        return features;
     }
 
     RelayListener relayListener() {
@@ -214,6 +221,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         health.remove(storeCondition());
         fleet.close();
         telemetry.ifPresent(TelemetryFilters::close);
-        topologies.ifPresent(TopologyDescriptionFilters::close);
+        store.ifPresent(TopologyDescriptionService::close);
     }
 }

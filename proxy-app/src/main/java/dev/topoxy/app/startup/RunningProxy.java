@@ -187,7 +187,7 @@ public final class RunningProxy implements AutoCloseable {
                     cluster.listen(),
                     cluster.upstream(),
                     cluster.maxConnections(),
-                    serving.filters(),
+                    serving.features(),
                     serving.relayListener()));
         }
         return clusters;

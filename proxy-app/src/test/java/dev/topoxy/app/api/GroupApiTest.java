@@ -68,7 +68,7 @@ class GroupApiTest extends AbstractApiTest {
     void the_reason_for_a_missing_description_is_returned() throws Exception {
         registry.learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("not_requested");
-        registry.requestPush(new TopologyVersion("g", 0, new Uuid(7, 7)), () -> true);
+        registry.pushRequested("g");
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("requested");
         registry.pushed("g", Optional.of("The topology description of 412031 bytes is larger than the 358400 bytes."));
         JsonNode refused = json(groupPath("g"));
@@ -90,7 +90,6 @@ class GroupApiTest extends AbstractApiTest {
     @Test
     void a_group_whose_latest_description_was_rejected_says_that_an_earlier_one_is_stored() throws Exception {
         pushOrders();
-        registry.repeatPush("orders", 0);
         registry.pushed("orders", Optional.of("It is too large."));
         assertThat(json(groupPath("orders")).get("reason").textValue())
                 .contains("an earlier description is stored", "It is too large.");

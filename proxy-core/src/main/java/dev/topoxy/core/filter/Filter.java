@@ -25,8 +25,7 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
     ApiKeys apiKey();
 
     /**
-     * Returns the versions that the proxy advertises to the client. {@link #handle} must support all of them, unless
-     * {@link #intercepts} excludes some.
+     * Returns the versions that the proxy advertises to the client. {@link #handle} must support all of them.
      *
      * @param broker the versions that the broker supports
      * @return the versions, or empty to hide the API
@@ -43,14 +42,6 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
      */
     default boolean isHandledByBroker(BrokerApis broker) {
         return false;
-    }
-
-    /**
-     * Returns whether the filter handles a request that has just started. If not, the request is relayed without being
-     * decoded, and the limits of filters do not apply to it.
-     */
-    default boolean intercepts(short version, int frameBytes) {
-        return true;
     }
 
     /**

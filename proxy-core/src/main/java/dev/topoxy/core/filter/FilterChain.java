@@ -54,11 +54,6 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
     }
 
     @Override
-    public boolean intercepts(short version, int frameBytes) {
-        return last().intercepts(version, frameBytes);
-    }
-
-    @Override
     public boolean accepts(short version, BrokerApis broker) {
         return last().accepts(version, broker);
     }

@@ -70,6 +70,8 @@ public final class HeapSize {
             return HEADER_BYTES + measure(optional.orElse(null));
         } else if (value instanceof ByteBuffer buffer) {
             return CONTAINER_BYTES + (long) buffer.capacity();
+        } else if (value instanceof MeasuredMap<?, ?> map) {
+            return 2L * CONTAINER_BYTES + map.bytes();
         } else if (value instanceof Map<?, ?> map) {
             return measureAll(map.keySet(), HASH_ENTRY_BYTES) + measureAll(map.values(), 0);
         } else if (value instanceof Map.Entry<?, ?> entry) {

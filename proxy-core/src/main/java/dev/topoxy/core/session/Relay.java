@@ -120,7 +120,7 @@ final class Relay {
                 return (rest, last) -> rest.release();
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
-            if (filter == null || !filter.intercepts(version, frameBytes)) {
+            if (filter == null) {
                 return RelayedRequest.forward(
                         Relay.this, connection.observers(), apiKey, version, correlationId, frameBytes);
             }

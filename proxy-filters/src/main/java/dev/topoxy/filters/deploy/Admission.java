@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -40,9 +39,9 @@ final class Admission {
     }
 
     /** Handles a heartbeat or join. If a step fails, the member continues to wait: an error would stop the client. */
-    CompletableFuture<HeartbeatResult> heartbeat(WaitingMember member, Exchange exchange) {
+    CompletableFuture<StreamsGroupHeartbeatResponseData> heartbeat(WaitingMember member, Call call) {
         String groupId = member.candidate().groupId();
-        return advance(member, exchange).exceptionally(failure -> {
+        return advance(member, call).exceptionally(failure -> {
             String error = Errors.maybeUnwrapException(failure).toString();
             log.warn(
                     groupId,
@@ -54,26 +53,27 @@ final class Admission {
         });
     }
 
-    private CompletableFuture<HeartbeatResult> advance(WaitingMember member, Exchange exchange) {
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> advance(WaitingMember member, Call call) {
         Candidate candidate = member.candidate();
         TopologyChanges allowed = deployments.allowed(candidate.groupId());
         if (allowed == TopologyChanges.REJECT) {
             // The setting has changed, so the broker decides.
             deployments.remove(member);
             StreamsGroupHeartbeatRequestData join = member.join();
-            return exchange.broker().send(join).thenCompose(response -> respond(member, join, response, exchange));
+            return call.<StreamsGroupHeartbeatResponseData>proceed(join)
+                    .thenCompose(response -> respond(member, join, response, call));
         }
         if (candidate.ruling().filter(ruling -> ruling.allowed() != allowed).isPresent()) {
             candidate.startOver(deployments.nanoTime());
         }
         Optional<Ruling> ruling = candidate.ruling();
         if (ruling.isPresent()) {
-            return follow(ruling.get(), member, exchange);
+            return follow(ruling.get(), member, call);
         }
         return switch (candidate.nextStep(member.id(), deployments.nanoTime())) {
             case ASK -> CompletableFuture.completedFuture(keepWaiting(member, true));
             case WAIT -> CompletableFuture.completedFuture(keepWaiting(member, false));
-            case SKIP -> candidate.isChanged() ? reviewTopics(member, exchange) : joinOrAdvance(member, exchange);
+            case SKIP -> candidate.isChanged() ? reviewTopics(member, call) : joinOrAdvance(member, call);
         };
     }
 
@@ -96,18 +96,17 @@ final class Admission {
                         : CompletableFuture.completedFuture(null));
     }
 
-    private CompletableFuture<HeartbeatResult> reviewTopics(WaitingMember member, Exchange exchange) {
-        return review(member.candidate(), Optional.empty(), exchange.call()).thenCompose(ruling -> {
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> reviewTopics(WaitingMember member, Call call) {
+        return review(member.candidate(), Optional.empty(), call).thenCompose(ruling -> {
             if (ruling.isEmpty()) {
                 // The coordinator is loading or has moved.
-                return GroupQueries.checkReadAccess(
-                                exchange.call(), member.candidate().groupId())
+                return GroupQueries.checkReadAccess(call, member.candidate().groupId())
                         .thenApply(error -> error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE
-                                ? HeartbeatResult.error(member.id(), error, null)
+                                ? WaitingResponses.error(member.id(), error, null)
                                 : keepWaiting(member, false));
             }
             return deployments.reviewed(member.candidate(), Optional.empty(), ruling.get())
-                    ? follow(ruling.get(), member, exchange)
+                    ? follow(ruling.get(), member, call)
                     : CompletableFuture.completedFuture(rejections.cannotDeploy(member, TOO_MANY_VERSIONS));
         });
     }
@@ -118,25 +117,26 @@ final class Admission {
         return reviewer.review(deployments.allowed(groupId), groupId, candidate.topology(), description, call);
     }
 
-    private CompletableFuture<HeartbeatResult> follow(Ruling ruling, WaitingMember member, Exchange exchange) {
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> follow(
+            Ruling ruling, WaitingMember member, Call call) {
         Candidate candidate = member.candidate();
         NewVersion version = candidate.version().orElseThrow();
         if (!ruling.review().isAllowed() && candidate.isChanged()) {
             return CompletableFuture.completedFuture(rejections.notAllowed(member, ruling));
         }
         if (!candidate.isRejectedByBroker() || version.isDeployed()) {
-            return joinOrAdvance(member, exchange);
+            return joinOrAdvance(member, call);
         }
         Handover handover = version.handover();
         if (!handover.takeTurn(deployments.nanoTime())) {
             return CompletableFuture.completedFuture(awaitHandover(member, version));
         }
-        return new HandoverSteps(deployments, reviewer, member, handover, exchange.call(), () -> join(member, exchange))
+        return new HandoverSteps(deployments, reviewer, member, handover, call, () -> join(member, call))
                 .run(ruling)
                 .thenApply(outcome -> afterTurn(outcome, member, version));
     }
 
-    private HeartbeatResult afterTurn(Outcome outcome, WaitingMember member, NewVersion version) {
+    private StreamsGroupHeartbeatResponseData afterTurn(Outcome outcome, WaitingMember member, NewVersion version) {
         version.handover().turnEnded(Optional.empty());
         if (outcome instanceof HandoverSteps.Wait) {
             return awaitHandover(member, version);
@@ -153,7 +153,7 @@ final class Admission {
                 member, member.candidate().nextStep(member.id(), deployments.nanoTime()) == Candidate.Step.ASK);
     }
 
-    private HeartbeatResult awaitHandover(WaitingMember member, NewVersion version) {
+    private StreamsGroupHeartbeatResponseData awaitHandover(WaitingMember member, NewVersion version) {
         Candidate candidate = member.candidate();
         if (version.handover().isPrepared() && !candidate.isRunning()) {
             candidate.mayRun();
@@ -169,7 +169,7 @@ final class Admission {
     }
 
     /** Lets the member wait until its next heartbeat, or rejects it if the deadline has passed. */
-    HeartbeatResult keepWaiting(WaitingMember member, boolean askForDescription) {
+    StreamsGroupHeartbeatResponseData keepWaiting(WaitingMember member, boolean askForDescription) {
         long now = deployments.nanoTime();
         Optional<NewVersion> version = member.candidate().version();
         if (version.isPresent()
@@ -178,53 +178,52 @@ final class Admission {
             return rejections.expired(member, version.get().handover());
         }
         if (version.isEmpty() || !member.candidate().isRunning()) {
-            return HeartbeatResult.underReview(member, askForDescription, now);
+            return WaitingResponses.underReview(member, askForDescription, now);
         }
-        HeartbeatResult waiting = HeartbeatResult.waitingUntil(version.get().deadline(), member, now);
-        waiting.response().setTopologyDescriptionRequired(askForDescription);
-        return waiting;
+        return WaitingResponses.waitingUntil(version.get().deadline(), member, now)
+                .setTopologyDescriptionRequired(askForDescription);
     }
 
-    private CompletableFuture<HeartbeatResult> joinOrAdvance(WaitingMember member, Exchange exchange) {
-        return join(member, exchange).thenCompose(result -> {
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> joinOrAdvance(WaitingMember member, Call call) {
+        return join(member, call).thenCompose(result -> {
             if (result.isPresent()) {
                 return CompletableFuture.completedFuture(result.get());
             }
             member.candidate().rejectedByBroker();
             member.candidate().version().filter(NewVersion::isDeployed).ifPresent(NewVersion::waiting);
-            return advance(member, exchange);
+            return advance(member, call);
         });
     }
 
     /** Sends the member's join. Returns empty if the broker rejects its topology. */
-    private CompletableFuture<Optional<HeartbeatResult>> join(WaitingMember member, Exchange exchange) {
+    private CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>> join(WaitingMember member, Call call) {
         StreamsGroupHeartbeatRequestData join = member.join();
-        return exchange.broker().send(join).thenCompose(response -> {
-            if (ChangedTopologyHandler.isRejected(join, response)) {
+        return call.<StreamsGroupHeartbeatResponseData>proceed(join).thenCompose(response -> {
+            if (DeploymentFilter.isRejected(join, response)) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             if (response.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code()) {
                 // Clients retry immediately in this case.
                 return CompletableFuture.completedFuture(Optional.of(keepWaiting(member, false)));
             }
-            return respond(member, join, response, exchange).thenApply(Optional::of);
+            return respond(member, join, response, call).thenApply(Optional::of);
         });
     }
 
     /** Passes on the response to a join. An accepted member only gets it when the group has all its offsets. */
-    private CompletableFuture<HeartbeatResult> respond(
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> respond(
             WaitingMember member,
             StreamsGroupHeartbeatRequestData join,
             StreamsGroupHeartbeatResponseData response,
-            Exchange exchange) {
+            Call call) {
         if (response.errorCode() != Errors.NONE.code()) {
-            return CompletableFuture.completedFuture(HeartbeatResult.of(response));
+            return CompletableFuture.completedFuture(response);
         }
         if (response.status() == null) {
             response.setStatus(List.of());
         }
-        return restoreOffsets(member, join, response.memberEpoch(), exchange.call())
-                .thenApply(restored -> joined(member, join, response));
+        return restoreOffsets(member, join, response.memberEpoch(), call)
+                .thenApply(restored -> joined(member, response));
     }
 
     private CompletableFuture<Void> restoreOffsets(
@@ -255,25 +254,17 @@ final class Admission {
                 });
     }
 
-    private HeartbeatResult joined(
-            WaitingMember member, StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData response) {
-        Candidate candidate = member.candidate();
-        OptionalLong emptyAt = candidate.isUnchanged()
-                ? OptionalLong.empty()
-                : candidate.arrival().emptyAt();
-        if (deployed(candidate)) {
-            // The first member of a version that replaces another is like the first one of a restarted application.
-            emptyAt = OptionalLong.of(deployments.nanoTime());
-        }
+    private StreamsGroupHeartbeatResponseData joined(WaitingMember member, StreamsGroupHeartbeatResponseData response) {
+        deployed(member.candidate());
         deployments.remove(member);
-        return new HeartbeatResult(response, Optional.of(join), emptyAt, candidate.hasWaitedForHandover());
+        return response;
     }
 
-    /** Records that the broker has accepted a candidate. Returns whether it has replaced the running version. */
-    private boolean deployed(Candidate candidate) {
+    /** Records that the broker has accepted a candidate. */
+    private void deployed(Candidate candidate) {
         boolean isFirst = candidate.version().map(NewVersion::deploy).orElse(false);
         if (!isFirst || !candidate.isRejectedByBroker()) {
-            return false;
+            return;
         }
         deployments.joined();
         log.log(
@@ -281,6 +272,5 @@ final class Admission {
                 candidate.groupId(),
                 "The new version of application {} has replaced the running one.",
                 LogText.quoted(candidate.groupId()));
-        return true;
     }
 }

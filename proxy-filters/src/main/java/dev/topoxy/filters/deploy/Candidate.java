@@ -1,12 +1,10 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Instance;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
@@ -33,14 +31,8 @@ final class Candidate {
     /** A client pushes before its next heartbeat, on the same connection. After this many, it never will. */
     private static final int MAX_HEARTBEATS_WITHOUT_PUSH = 4;
 
-    private static final int BYTES = 400;
-
-    /**
-     * The first join of the instance.
-     *
-     * @param emptyAt the time at which it found the group without members
-     */
-    record Arrival(Instant time, long nanoTime, OptionalLong emptyAt) {}
+    /** The time of the instance's first join. */
+    record Arrival(Instant time, long nanoTime) {}
 
     /** What to do with a heartbeat of a member whose candidate has no ruling. */
     enum Step {
@@ -172,10 +164,6 @@ final class Candidate {
         return true;
     }
 
-    synchronized boolean isUnchanged() {
-        return phase instanceof Unchanged;
-    }
-
     synchronized void reviewed(NewVersion of, Ruling ruling) {
         version = Optional.of(of);
         phase = new Reviewed(ruling);
@@ -237,12 +225,5 @@ final class Candidate {
                 || (isChanged()
                         && ruling().filter(ruling -> !ruling.review().isAllowed())
                                 .isPresent());
-    }
-
-    /** Returns the heap size without the topology, in bytes. */
-    synchronized long bytes() {
-        return BYTES
-                + HeapSize.of(groupId)
-                + ruling().map(ruling -> ruling.review().bytes()).orElse(0L);
     }
 }

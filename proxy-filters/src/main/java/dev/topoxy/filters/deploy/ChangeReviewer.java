@@ -1,7 +1,7 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.VersionComparison.Running;
@@ -11,7 +11,6 @@ import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.topology.DescriptionDigest;
-import dev.topoxy.filters.topology.DescriptionHeapSize;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.TopologyVersion;
@@ -19,6 +18,7 @@ import dev.topoxy.filters.topology.diff.LeftoverTopics;
 import dev.topoxy.filters.topology.diff.RequiredTopics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,20 +39,15 @@ final class ChangeReviewer {
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(ChangeReviewer.class), Duration.ofMinutes(1));
 
-    /** The estimated heap of a loaded description and its comparison. Few need more. */
-    private static final int COMPARISON_BYTES = 2 << 20;
-
     /** The heap that a comparison needs, as a multiple of the size of both descriptions. */
     private static final int COPIES = 2;
 
     private final TopologyDescriptionService service;
     private final GroupRegistry registry;
-    private final HeapShare heap;
 
-    ChangeReviewer(TopologyDescriptionService service, GroupRegistry registry, HeapShare heap) {
+    ChangeReviewer(TopologyDescriptionService service, GroupRegistry registry) {
         this.service = service;
         this.registry = registry;
-        this.heap = heap;
     }
 
     /** Returns whether a description may be stored with which that of a joining instance can be compared. */
@@ -103,10 +98,8 @@ final class ChangeReviewer {
                         : compare(allowed, groupId, joining, running.get(), call)
                                 .thenCompose(comparison -> review(comparison, description, call))
                                 .thenComposeAsync(
-                                        compared -> compared.isEmpty()
-                                                ? CompletableFuture.completedFuture(Optional.empty())
-                                                : rule(compared.get(), allowed, running.get(), storedDigest, call)
-                                                        .thenApply(Optional::of),
+                                        compared -> rule(compared, allowed, running.get(), storedDigest, call)
+                                                .thenApply(Optional::of),
                                         call.connection().eventLoop()));
     }
 
@@ -201,14 +194,11 @@ final class ChangeReviewer {
         });
     }
 
-    private CompletableFuture<Optional<Compared>> review(
+    private CompletableFuture<Compared> review(
             VersionComparison comparison, Optional<StreamsGroupTopologyDescription> after, Call call) {
         Optional<TopologyVersion> running = comparison.running().version();
         if (after.isEmpty() || running.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.of(Compared.topicsOf(comparison)));
-        }
-        if (!heap.tryAcquire(COMPARISON_BYTES)) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
         return service.getTopology(call.context(), running.get())
                 .exceptionally(failure -> {
@@ -220,33 +210,29 @@ final class ChangeReviewer {
                             failure);
                     return Optional.empty();
                 })
-                .thenApplyAsync(before -> Optional.of(
-                        before.isPresent()
-                                ? compareDescriptions(comparison, before.get(), after.get(), call)
-                                : Compared.topicsOf(comparison)))
-                .whenComplete((review, failure) -> heap.release(COMPARISON_BYTES));
+                .thenCompose(before -> {
+                    if (before.isEmpty()) {
+                        return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
+                    }
+                    if (!call.tryReserve(COPIES * HeapSize.of(List.of(before, after)))) {
+                        // If the heap remains short, the topics are compared a little later.
+                        throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
+                                "The proxy has too little memory to compare the descriptions of both versions. Raise its -Xmx.");
+                    }
+                    return CompletableFuture.supplyAsync(
+                            () -> compareDescriptions(comparison, before.get(), after.get(), call));
+                });
     }
 
-    /** Fails if there is too little heap. If that does not change, the topics are compared a little later. */
     private Compared compareDescriptions(
             VersionComparison comparison,
             StreamsGroupTopologyDescription before,
             StreamsGroupTopologyDescription after,
             Call call) {
-        long needed = COPIES * (DescriptionHeapSize.of(before) + DescriptionHeapSize.of(after));
-        long additional = Math.max(0, needed - COMPARISON_BYTES);
-        if (!heap.tryAcquire(additional)) {
-            throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
-                    "The proxy has too little memory to compare the descriptions of both versions. Raise its -Xmx.");
-        }
-        try {
-            Review review = comparison
-                    .ofDescriptions(before, after, hasRun(comparison.groupId(), after))
-                    .with(DescriptionVersion.pushed(call.context(), Uuid.ZERO_UUID, after, Instant.now()));
-            return new Compared(review, Optional.of(TopologyNames.allTopics(before)));
-        } finally {
-            heap.release(additional);
-        }
+        Review review = comparison
+                .ofDescriptions(before, after, hasRun(comparison.groupId(), after))
+                .with(DescriptionVersion.pushed(call.context(), Uuid.ZERO_UUID, after, Instant.now()));
+        return new Compared(review, Optional.of(TopologyNames.allTopics(before)));
     }
 
     /** Returns whether a version has run before. Blocks while the store reads the group's history. */

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 final class Handover {
 
     /** Limits the requests to the broker if many members are waiting. Each heartbeat of a single member gets a turn. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(HeartbeatResult.WAITING_INTERVAL_MS) * 4 / 5;
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(WaitingResponses.WAITING_INTERVAL_MS) * 4 / 5;
 
     /** The time for members of the running version to join again after an interruption. */
     private static final long REJOIN_NANOS = Duration.ofSeconds(10).toNanos();
@@ -136,11 +135,5 @@ final class Handover {
     /** Records that the group has members and all its offsets again. */
     synchronized void offsetsRestored() {
         offsets = Optional.empty();
-    }
-
-    /** Returns the heap size of the members and offsets, in bytes. */
-    synchronized long bytes() {
-        return oldMembers.stream().mapToLong(HeapSize::of).sum()
-                + offsets.map(OffsetSnapshot::bytes).orElse(0);
     }
 }

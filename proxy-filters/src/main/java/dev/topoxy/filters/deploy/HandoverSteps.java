@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -21,7 +22,7 @@ final class HandoverSteps {
      * The time after its arrival in which an instance leaves an empty group alone, unless it has a copy of the offsets.
      * A member at another proxy may have one, and then gets its turn first.
      */
-    private static final long COURTESY_NANOS = TimeUnit.MILLISECONDS.toNanos(HeartbeatResult.WAITING_INTERVAL_MS) * 2;
+    private static final long COURTESY_NANOS = TimeUnit.MILLISECONDS.toNanos(WaitingResponses.WAITING_INTERVAL_MS) * 2;
 
     private static final int MAX_RESETS_WITHOUT_EFFECT = 3;
 
@@ -41,7 +42,7 @@ final class HandoverSteps {
     record Outdated() implements Outcome {}
 
     /** The client gets this result: it has joined, or must find another coordinator. */
-    record Respond(HeartbeatResult result) implements Outcome {}
+    record Respond(StreamsGroupHeartbeatResponseData result) implements Outcome {}
 
     /** The version cannot be deployed. The reason names no topics. */
     record Refuse(String reason) implements Outcome {}
@@ -51,7 +52,7 @@ final class HandoverSteps {
     private final WaitingMember member;
     private final Handover handover;
     private final Call call;
-    private final Supplier<CompletableFuture<Optional<HeartbeatResult>>> join;
+    private final Supplier<CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>>> join;
     private final String groupId;
 
     /**
@@ -65,7 +66,7 @@ final class HandoverSteps {
             WaitingMember member,
             Handover handover,
             Call call,
-            Supplier<CompletableFuture<Optional<HeartbeatResult>>> join) {
+            Supplier<CompletableFuture<Optional<StreamsGroupHeartbeatResponseData>>> join) {
         this.deployments = deployments;
         this.reviewer = reviewer;
         this.member = member;
@@ -103,7 +104,7 @@ final class HandoverSteps {
     }
 
     private CompletableFuture<Outcome> look(Ruling ruling, Optional<OffsetSnapshot> offsets) {
-        if (offsets.filter(copy -> copy.bytes() > deployments.maxOffsetsBytes()).isPresent()) {
+        if (offsets.filter(copy -> !deployments.canKeep(copy)).isPresent()) {
             return end(new Refuse("The proxy has too little memory to protect the committed offsets. Raise its -Xmx."));
         }
         return call.connection()
@@ -195,7 +196,7 @@ final class HandoverSteps {
         if (error != Errors.NOT_COORDINATOR && error != Errors.COORDINATOR_NOT_AVAILABLE) {
             return CompletableFuture.failedFuture(failure);
         }
-        return end(new Respond(HeartbeatResult.error(member.id(), error, null)));
+        return end(new Respond(WaitingResponses.error(member.id(), error, null)));
     }
 
     private static CompletableFuture<Outcome> end(Outcome outcome) {

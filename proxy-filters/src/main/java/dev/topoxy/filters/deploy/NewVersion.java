@@ -1,6 +1,5 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.deploy.Deployment.State;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import java.nio.ByteBuffer;
@@ -9,13 +8,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A changed version of an application, and what has become of the attempts to deploy it. Thread-safe. */
+/**
+ * A changed version of an application, and what has become of the attempts to deploy it. Thread-safe.
+ *
+ * <pre>
+ * Waiting --fail--> Failed --waiting--> Waiting     only after a refusal; an expired version stays failed
+ * Waiting, Failed --deploy--> Deployed
+ * Deployed --startAttempt, waiting--> Waiting       another version has replaced this one since
+ * </pre>
+ */
 final class NewVersion {
 
     /** The time for another attempt after the version has waited too long. */
     private static final Duration RETRY = Duration.ofMinutes(1);
-
-    private static final int BYTES = 2_000;
 
     /**
      * What distinguishes versions.
@@ -34,22 +39,24 @@ final class NewVersion {
     /** A member has joined the group. */
     private record Deployed() implements Phase {}
 
+    /**
+     * One attempt, from the arrival of a member while no other one was waiting.
+     *
+     * @param since the start of the first attempt that has not expired
+     */
+    private record Attempt(Instant since, Candidate.Arrival arrival, Duration timeout, Handover handover) {}
+
     private final String groupId;
     private final Key key;
 
     private Phase phase = new Waiting();
     private Optional<Review> review = Optional.empty();
-    private Handover handover = new Handover();
-    private Instant since;
-    private Candidate.Arrival attempt;
-    private Duration timeout;
+    private Attempt attempt;
 
     NewVersion(String groupId, Key key, Candidate.Arrival first, Duration timeout) {
         this.groupId = groupId;
         this.key = key;
-        this.since = first.time();
-        this.attempt = first;
-        this.timeout = timeout;
+        this.attempt = new Attempt(first.time(), first, timeout, new Handover());
     }
 
     Key key() {
@@ -58,31 +65,25 @@ final class NewVersion {
 
     /** Starts the time limit again, because a member has arrived while no other one was waiting. */
     synchronized void startAttempt(Candidate.Arrival arrival, Duration limit) {
-        attempt = arrival;
-        handover = new Handover();
-        if (hasFailed(State.EXPIRED)) {
-            // Long enough to find out whether the running version has stopped by now.
-            timeout = RETRY.compareTo(limit) < 0 ? RETRY : limit;
-        } else {
-            timeout = limit;
-            since = arrival.time();
-        }
+        // After an expired attempt, it only takes a moment to find out whether the running version has stopped by now.
+        attempt = hasFailed(State.EXPIRED)
+                ? new Attempt(attempt.since, arrival, RETRY.compareTo(limit) < 0 ? RETRY : limit, new Handover())
+                : new Attempt(arrival.time(), arrival, limit, new Handover());
         if (isDeployed()) {
-            // Another version has replaced this one since.
             phase = new Waiting();
         }
     }
 
     synchronized Handover handover() {
-        return handover;
+        return attempt.handover;
     }
 
     synchronized Instant deadline() {
-        return attempt.time().plus(timeout);
+        return attempt.arrival.time().plus(attempt.timeout);
     }
 
     synchronized boolean isExpired(long now) {
-        return now - attempt.nanoTime() >= timeout.toNanos();
+        return now - attempt.arrival.nanoTime() >= attempt.timeout.toNanos();
     }
 
     /** Keeps the latest review for display. */
@@ -134,21 +135,13 @@ final class NewVersion {
         return Optional.of(new Deployment(
                 groupId,
                 failure.map(Failed::state).orElse(State.WAITING),
-                since,
+                attempt.since,
                 deadline(),
-                handover.oldMembers(),
+                attempt.handover.oldMembers(),
                 members.stream().map(WaitingMember::details).toList(),
                 review.map(Review::isAllowed),
                 failure.map(Failed::reason),
                 review.map(Review::consequences).orElse(List.of()),
                 description()));
-    }
-
-    /** Returns the heap size without the topology, in bytes. */
-    synchronized long bytes() {
-        return BYTES
-                + HeapSize.of(groupId)
-                + handover.bytes()
-                + review.map(Review::bytes).orElse(0L);
     }
 }

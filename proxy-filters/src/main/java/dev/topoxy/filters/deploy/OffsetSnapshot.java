@@ -153,9 +153,4 @@ public final class OffsetSnapshot {
                     return response.groups().get(0).topics();
                 });
     }
-
-    /** Returns the heap size, in bytes. */
-    public int bytes() {
-        return commit.capacity();
-    }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
  * Shortens the heartbeat interval of a connection's member after a handover. A member only gets its tasks with a
  * heartbeat, and nothing is processed until then. Used only on the connection's event loop.
  */
-public final class QuickStart {
+final class QuickStart {
 
     private static final int INTERVAL_MS = 200;
 
@@ -19,16 +19,16 @@ public final class QuickStart {
     private final LongSupplier nanoTime;
     private OptionalLong beganAt = OptionalLong.empty();
 
-    public QuickStart(LongSupplier nanoTime) {
+    QuickStart(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    public void begin() {
+    void begin() {
         beganAt = OptionalLong.of(nanoTime.getAsLong());
     }
 
     /** Changes the interval in a response if the handover is recent, and returns the response. */
-    public StreamsGroupHeartbeatResponseData apply(StreamsGroupHeartbeatResponseData response) {
+    StreamsGroupHeartbeatResponseData apply(StreamsGroupHeartbeatResponseData response) {
         if (beganAt.isPresent() && nanoTime.getAsLong() - beganAt.getAsLong() < DURATION_NANOS) {
             response.setHeartbeatIntervalMs(Math.min(INTERVAL_MS, response.heartbeatIntervalMs()));
         }

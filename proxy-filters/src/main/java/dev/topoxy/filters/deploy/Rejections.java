@@ -7,6 +7,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 
@@ -28,18 +29,18 @@ final class Rejections {
     }
 
     /** Rejects a member whose change is not allowed. */
-    HeartbeatResult notAllowed(WaitingMember member, Ruling ruling) {
+    StreamsGroupHeartbeatResponseData notAllowed(WaitingMember member, Ruling ruling) {
         String reason = ruling.review().refusal().orElseThrow();
         return reject(member, State.REFUSED, ". " + reason, ". " + (ruling.mayDescribe() ? reason : UNDISCLOSED));
     }
 
     /** Rejects a member for a reason that any member of the group may know. */
-    HeartbeatResult cannotDeploy(WaitingMember member, String reason) {
+    StreamsGroupHeartbeatResponseData cannotDeploy(WaitingMember member, String reason) {
         return reject(member, State.REFUSED, ". " + reason, ". " + reason);
     }
 
     /** Rejects a member that has waited too long. */
-    HeartbeatResult expired(WaitingMember member, Handover handover) {
+    StreamsGroupHeartbeatResponseData expired(WaitingMember member, Handover handover) {
         String time = deployments.settings().timeout().toSeconds() + " s";
         Optional<String> error = handover.lastError();
         if (error.isPresent()) {
@@ -54,7 +55,8 @@ final class Rejections {
         return reject(member, State.EXPIRED, reason + clients, mayDescribe ? reason + clients : reason);
     }
 
-    private HeartbeatResult reject(WaitingMember member, State state, String forOperators, String forClient) {
+    private StreamsGroupHeartbeatResponseData reject(
+            WaitingMember member, State state, String forOperators, String forClient) {
         String groupId = member.candidate().groupId();
         String changed = "The topology of the application changed";
         String reason = changed + forOperators;
@@ -75,6 +77,6 @@ final class Rejections {
                 LogText.quoted(groupId),
                 LogText.quoted(member.details().processId()),
                 reason);
-        return HeartbeatResult.error(member.id(), Errors.INVALID_REQUEST, changed + forClient);
+        return WaitingResponses.error(member.id(), Errors.INVALID_REQUEST, changed + forClient);
     }
 }

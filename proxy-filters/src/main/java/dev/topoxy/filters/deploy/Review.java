@@ -1,5 +1,6 @@
 package dev.topoxy.filters.deploy;
 
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.topology.diff.Consequence;
 import java.util.List;
@@ -40,7 +41,7 @@ record Review(
                 running,
                 refusal,
                 consequences,
-                Optional.of(pushed).filter(version -> version.bytes() <= MAX_DESCRIPTION_BYTES));
+                Optional.of(pushed).filter(version -> HeapSize.of(version) <= MAX_DESCRIPTION_BYTES));
     }
 
     /** Returns this review without what is only displayed. */
@@ -50,16 +51,5 @@ record Review(
 
     boolean isAllowed() {
         return refusal.isEmpty();
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return 200
-                + refusal.map(String::length).orElse(0) * 2L
-                + consequences.stream()
-                        .mapToLong(each ->
-                                200 + 2L * (each.title().length() + each.text().length()))
-                        .sum()
-                + description.map(DescriptionVersion::bytes).orElse(0L);
     }
 }

@@ -2,11 +2,9 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Instance;
-import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -14,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -32,16 +29,12 @@ public final class RollingDeployments {
     /** Longer than Kubernetes waits before it restarts a container in a crash loop. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** A join request may use at most the heap share divided by this number. */
-    private static final int JOIN_SHARE_DIVISOR = 32;
-
-    /** A copy of a group's committed offsets may use at most the heap share divided by this number. */
-    private static final int OFFSETS_SHARE_DIVISOR = 8;
+    /** A join, or a copy of a group's offsets, may use at most the heap share divided by this number. */
+    private static final int LARGEST_PART = 8;
 
     private volatile TopologyChangeSettings settings;
     private final BoundedMap<String, WaitingRoom> groups;
-    private final long maxJoinBytes;
-    private final long maxOffsetsBytes;
+    private final HeapShare share;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final LongAdder completed = new LongAdder();
@@ -58,9 +51,8 @@ public final class RollingDeployments {
     public RollingDeployments(
             TopologyChangeSettings settings, HeapShare share, LongSupplier nanoTime, InstantSource clock) {
         this.settings = settings;
-        this.groups = new BoundedMap<>(share, (groupId, room) -> HeapSize.of(groupId) + room.bytes(), EXPIRY, nanoTime);
-        this.maxJoinBytes = share.capacity() / JOIN_SHARE_DIVISOR;
-        this.maxOffsetsBytes = share.capacity() / OFFSETS_SHARE_DIVISOR;
+        this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.share = share;
         this.nanoTime = nanoTime;
         this.clock = clock;
     }
@@ -118,8 +110,9 @@ public final class RollingDeployments {
         return settings;
     }
 
-    long maxOffsetsBytes() {
-        return maxOffsetsBytes;
+    /** Returns whether something is small enough to keep without evicting many groups. */
+    boolean canKeep(Object value) {
+        return HeapSize.of(value) <= share.capacity() / LARGEST_PART;
     }
 
     Optional<WaitingMember> member(String groupId, String memberId) {
@@ -132,23 +125,12 @@ public final class RollingDeployments {
         return member;
     }
 
-    /**
-     * Lets a joining member wait. Returns empty if it needs too much memory.
-     *
-     * @param emptyAt the time at which the member found its group without members
-     * @param maxDecodedBytes the limit for the heap size of the decoded join
-     */
-    Optional<WaitingMember> add(
-            StreamsGroupHeartbeatRequestData join,
-            Instance instance,
-            OptionalLong emptyAt,
-            Call call,
-            long maxDecodedBytes) {
+    /** Lets a joining member wait. Returns empty if it needs too much memory. */
+    Optional<WaitingMember> add(StreamsGroupHeartbeatRequestData join, Instance instance, Call call) {
+        long decodedBytes = HeapSize.of(join);
         ByteBuffer topology = WaitingMember.serialize(Objects.requireNonNull(join.topology()));
         ByteBuffer rest = WaitingMember.serialize(join.duplicate().setTopology(null));
-        long decodedBytes =
-                DecodeBudget.cost(Unpooled.wrappedBuffer(topology)) + DecodeBudget.cost(Unpooled.wrappedBuffer(rest));
-        if (topology.capacity() + rest.capacity() > maxJoinBytes || decodedBytes > maxDecodedBytes) {
+        if (decodedBytes > share.capacity() || !canKeep(List.of(topology, rest))) {
             return Optional.empty();
         }
         long now = nanoTime();
@@ -161,7 +143,7 @@ public final class RollingDeployments {
                             groupId,
                             instance,
                             room.share(topology),
-                            new Candidate.Arrival(details.since(), now, emptyAt),
+                            new Candidate.Arrival(details.since(), now),
                             call.version() >= 1));
             candidate.joins(join.memberId());
             return Optional.of(new WaitingMember(candidate, details, rest, decodedBytes, now))

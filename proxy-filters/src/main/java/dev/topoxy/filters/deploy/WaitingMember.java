@@ -1,6 +1,6 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.filter.Call;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -23,8 +23,6 @@ final class WaitingMember {
 
     /** The time after which a silent member counts as gone, as in a broker by default. */
     private static final long SESSION_NANOS = Duration.ofSeconds(45).toNanos();
-
-    private static final int BYTES = 500;
 
     private final Candidate candidate;
     private final Deployment.NewMember details;
@@ -60,9 +58,9 @@ final class WaitingMember {
                 .setTopology(candidate.topology());
     }
 
-    /** Returns the heap size of the result of {@link #join()}, in bytes. */
-    long decodedBytes() {
-        return decodedBytes;
+    /** Reserves heap for the result of {@link #join()}, which can be much larger than the request that needs it. */
+    boolean tryReserveJoin(Call call) {
+        return call.tryReserve(decodedBytes);
     }
 
     Candidate candidate() {
@@ -92,14 +90,5 @@ final class WaitingMember {
         }
         notifiedAt = OptionalLong.of(now);
         return true;
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return BYTES
-                + join.capacity()
-                + HeapSize.of(details.memberId())
-                + HeapSize.of(details.clientId())
-                + HeapSize.of(details.processId());
     }
 }

@@ -4,13 +4,10 @@ import dev.topoxy.filters.group.Instance;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +18,6 @@ final class WaitingRoom {
 
     private static final int MAX_MEMBERS = 1_000;
     private static final int MAX_VERSIONS = 4;
-    private static final int BYTES = 200;
 
     private final Map<String, WaitingMember> members = new LinkedHashMap<>();
     private final List<NewVersion> versions = new ArrayList<>();
@@ -93,17 +89,6 @@ final class WaitingRoom {
         return versions.stream()
                 .flatMap(version -> version.view(membersOf(version, now)).stream())
                 .reduce((earlier, later) -> later);
-    }
-
-    /** Returns the heap size, in bytes. */
-    synchronized long bytes() {
-        Set<ByteBuffer> topologies = Collections.newSetFromMap(new IdentityHashMap<>());
-        topologies().forEach(topologies::add);
-        return BYTES
-                + members.values().stream().mapToLong(WaitingMember::bytes).sum()
-                + candidates().mapToLong(Candidate::bytes).sum()
-                + topologies.stream().mapToLong(ByteBuffer::capacity).sum()
-                + versions.stream().mapToLong(NewVersion::bytes).sum();
     }
 
     private Stream<Candidate> candidates() {

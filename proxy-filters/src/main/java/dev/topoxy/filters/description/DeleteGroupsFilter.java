@@ -28,17 +28,16 @@ final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, Delete
 
     @Override
     public CompletableFuture<DeleteGroupsResponseData> handle(DeleteGroupsRequestData request, Call call) {
-        return call.<DeleteGroupsResponseData>sendToBroker(request, call.version())
-                .thenApply(response -> {
-                    for (DeletableGroupResult result : response.results()) {
-                        Errors error = Errors.forCode(result.errorCode());
-                        // If the group is not found, another client may have deleted it without this proxy.
-                        boolean deleted = error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND;
-                        if (deleted && cluster.remembers(result.groupId())) {
-                            cluster.forget(result.groupId(), call);
-                        }
-                    }
-                    return response;
-                });
+        return call.<DeleteGroupsResponseData>proceed(request).thenApply(response -> {
+            for (DeletableGroupResult result : response.results()) {
+                Errors error = Errors.forCode(result.errorCode());
+                // If the group is not found, another client may have deleted it without this proxy.
+                boolean deleted = error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND;
+                if (deleted && cluster.remembers(result.groupId())) {
+                    cluster.forget(result.groupId(), call);
+                }
+            }
+            return response;
+        });
     }
 }

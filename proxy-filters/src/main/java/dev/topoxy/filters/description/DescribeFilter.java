@@ -3,6 +3,7 @@ package dev.topoxy.filters.description;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.group.BrokerVersions;
@@ -10,16 +11,19 @@ import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.topology.SerializedDescription;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
  * Supports StreamsGroupDescribe v1 for brokers that only support v0, and adds the topology descriptions that the plugin
@@ -28,6 +32,12 @@ import org.apache.kafka.common.protocol.Errors;
 final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> {
 
     private static final ClientWarnings LOG = new ClientWarnings(DescribeFilter.class);
+
+    /** The number of descriptions that one response loads at the same time. */
+    private static final int PARALLEL_LOADS = 4;
+
+    /** The time after which no further description is loaded. Clients wait 30 s for a response by default. */
+    private static final Duration MAX_LOADING = Duration.ofSeconds(10);
 
     private final TopologyDescriptionFilters cluster;
     private final NativeSupport broker;
@@ -58,35 +68,26 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
                 request.includeTopologyDescription() && !request.groupIds().isEmpty();
         return call.connection().brokerApis().thenCompose(apis -> {
             if (!requested || broker.isExcluded(apis)) {
-                return forward(request, call, apis, false);
+                return forward(request, call, apis);
             }
             return broker.server(call, request.groupIds().get(0)).thenCompose(server -> {
                 // A broker's plugin starts empty, and members push after their next heartbeat. Until then, the proxy's
                 // stored description is the right one. For clients that may not push, the server is unknown.
                 request.setIncludeTopologyDescription(server != NativeSupport.Server.PROXY);
-                return forward(request, call, apis, server != NativeSupport.Server.BROKER)
-                        .thenCompose(response -> attachAfterPushes(response, call));
+                return forward(request, call, apis).thenCompose(response -> attachAfterPushes(response, call));
             });
         });
     }
 
-    /**
-     * Sends the request to the broker.
-     *
-     * @param leaveMemory whether the proxy will load descriptions of most groups
-     */
     private CompletableFuture<StreamsGroupDescribeResponseData> forward(
-            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis, boolean leaveMemory) {
-        short version = BrokerVersions.newest(apis, apiKey(), call.version());
-        if (version < 1) {
+            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis) {
+        if (BrokerVersions.newest(apis, apiKey(), call.version()) < 1) {
             request.setIncludeTopologyDescription(false);
         }
-        boolean batch = leaveMemory && request.groupIds().size() > 1;
-        CompletableFuture<StreamsGroupDescribeResponseData> described = call.sendToBroker(request, version);
-        return described.exceptionallyCompose(failure -> {
+        return call.<StreamsGroupDescribeResponseData>proceed(request).exceptionallyCompose(failure -> {
             boolean tooLarge = Errors.maybeUnwrapException(failure) instanceof CoordinatorLoadInProgressException;
             return tooLarge && request.groupIds().size() > 1
-                    ? forwardHalf(request, call, apis, leaveMemory)
+                    ? forwardHalf(request, call, apis)
                     : CompletableFuture.failedFuture(failure);
         });
     }
@@ -96,10 +97,10 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
      * response about all groups.
      */
     private CompletableFuture<StreamsGroupDescribeResponseData> forwardHalf(
-            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis, boolean leaveMemory) {
+            StreamsGroupDescribeRequestData request, Call call, BrokerApis apis) {
         List<String> groupIds = request.groupIds();
         int half = groupIds.size() / 2;
-        return forward(request.setGroupIds(groupIds.subList(0, half)), call, apis, leaveMemory)
+        return forward(request.setGroupIds(groupIds.subList(0, half)), call, apis)
                 .thenApply(response -> {
                     for (String groupId : groupIds.subList(half, groupIds.size())) {
                         response.groups()
@@ -135,22 +136,15 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             List<DescribedGroup> groups = response.groups().stream()
                     .filter(DescribeFilter::isWithoutDescription)
                     .toList();
-            DescriptionLoader loader = new DescriptionLoader(
-                    cluster.responseMemory(), cluster.settings().maxBytes(), call.context());
-            // Load this many groups in parallel. Each future is a chain that loads its groups one after another.
-            CompletableFuture<?>[] attached = new CompletableFuture<?>[loader.maxParallelLoads()];
+            Loading loading = new Loading(clusterId, call);
+            // Each future loads its groups one after another.
+            CompletableFuture<?>[] attached = new CompletableFuture<?>[PARALLEL_LOADS];
             Arrays.fill(attached, CompletableFuture.completedFuture(null));
             for (int i = 0; i < groups.size(); i++) {
                 DescribedGroup group = groups.get(i);
-                int sequence = i % attached.length;
-                attached[sequence] = attached[sequence].thenCompose(done -> attach(group, clusterId, loader, call));
+                attached[i % PARALLEL_LOADS] = attached[i % PARALLEL_LOADS].thenCompose(done -> loading.attach(group));
             }
-            CompletableFuture<StreamsGroupDescribeResponseData> complete =
-                    CompletableFuture.allOf(attached).thenApply(done -> response);
-            // The response is written on the event loop, so this task runs after the write.
-            var unused = complete.whenComplete(
-                    (done, failure) -> call.connection().eventLoop().execute(loader::release));
-            return complete;
+            return CompletableFuture.allOf(attached).thenApply(done -> response);
         });
     }
 
@@ -158,29 +152,65 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
         return group.errorCode() == Errors.NONE.code() && group.topologyDescriptionStatus() <= Status.NOT_STORED;
     }
 
-    private CompletableFuture<Void> attach(
-            DescribedGroup group, String clusterId, DescriptionLoader loader, Call call) {
-        group.setTopologyDescriptionStatus(Status.NOT_STORED);
-        Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
-        if (topology.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+    /** Loads the descriptions for one response, for as long as there is time and heap. Thread-safe. */
+    private final class Loading {
+        private final String clusterId;
+        private final Call call;
+        private final long deadline = System.nanoTime() + MAX_LOADING.toNanos();
+        private volatile boolean hasLoaded;
+        private volatile boolean isFull;
+
+        Loading(String clusterId, Call call) {
+            this.clusterId = clusterId;
+            this.call = call;
         }
-        cluster.groups().learnIfKnown(topology.get());
-        return loader.load(
-                        cluster.groups().descriptionBytes(group.groupId()),
-                        () -> cluster.plugin().getTopology(call.context(), topology.get()),
-                        description -> SerializedDescription.of(description, call.version(), authorizesTopics))
-                .thenCompose(description -> {
-                    description.ifPresent(
-                            value -> cluster.groups().setDescriptionBytes(group.groupId(), value.bytes()));
-                    return ifAuthorized(description, group, call);
-                })
-                .thenAccept(description -> description.ifPresent(
-                        value -> group.setTopologyDescription(value).setTopologyDescriptionStatus(Status.AVAILABLE)))
-                .exceptionally(failure -> {
-                    failed(group, Errors.maybeUnwrapException(failure), call);
-                    return null;
-                });
+
+        CompletableFuture<Void> attach(DescribedGroup group) {
+            group.setTopologyDescriptionStatus(Status.NOT_STORED);
+            Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
+            if (topology.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            cluster.groups().learnIfKnown(topology.get());
+            return CompletableFuture.completedFuture(topology.get())
+                    .thenCompose(this::load)
+                    .thenCompose(description -> ifAuthorized(description, group, call))
+                    .thenAccept(description -> description.ifPresent(value ->
+                            group.setTopologyDescription(value).setTopologyDescriptionStatus(Status.AVAILABLE)))
+                    .exceptionally(failure -> {
+                        failed(group, Errors.maybeUnwrapException(failure), call);
+                        return null;
+                    });
+        }
+
+        /** Fails with {@link CoordinatorLoadInProgressException} if the client should retry this group. */
+        private CompletableFuture<Optional<SerializedDescription>> load(TopologyVersion topology) {
+            if (isFull) {
+                throw noMemory();
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw hasLoaded
+                        ? new CoordinatorLoadInProgressException(
+                                "Loading the other topology descriptions took too long. Try again for this group.")
+                        : new TimeoutException("The plugin is too slow for so many groups.");
+            }
+            return cluster.service().getTopology(call.context(), topology).thenApply(stored -> stored.map(this::keep));
+        }
+
+        private SerializedDescription keep(StreamsGroupTopologyDescription stored) {
+            SerializedDescription description = SerializedDescription.of(stored, call.version(), authorizesTopics);
+            if (!call.tryReserve(HeapSize.of(description))) {
+                isFull = true;
+                throw noMemory();
+            }
+            hasLoaded = true;
+            return description;
+        }
+
+        private static CoordinatorLoadInProgressException noMemory() {
+            return new CoordinatorLoadInProgressException(
+                    "The proxy currently has no memory for this topology description. Try again.");
+        }
     }
 
     private static void failed(DescribedGroup group, Throwable cause, Call call) {

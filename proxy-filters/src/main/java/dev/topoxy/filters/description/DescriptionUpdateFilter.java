@@ -5,14 +5,9 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
-import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.deploy.ChangedTopologyHandler;
 import dev.topoxy.filters.group.AcceptedMembers;
-import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.topology.DescriptionCodec;
-import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
@@ -30,28 +25,17 @@ final class DescriptionUpdateFilter
         implements Filter<
                 StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData> {
 
-    private static final ClientWarnings LOG = new ClientWarnings(DescriptionUpdateFilter.class);
-
     private final TopologyDescriptionFilters cluster;
     private final ClientConnection connection;
     private final NativeSupport broker;
-    private final AcceptedMembers members;
     private final PushChecks checks;
-    private final ChangedTopologyHandler changes;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
-    DescriptionUpdateFilter(
-            TopologyDescriptionFilters cluster,
-            ClientConnection connection,
-            NativeSupport broker,
-            AcceptedMembers members,
-            ChangedTopologyHandler changes) {
+    DescriptionUpdateFilter(TopologyDescriptionFilters cluster, ClientConnection connection, NativeSupport broker) {
         this.cluster = cluster;
         this.connection = connection;
         this.broker = broker;
-        this.members = members;
-        this.checks = new PushChecks(cluster, members);
-        this.changes = changes;
+        this.checks = new PushChecks(cluster);
     }
 
     @Override
@@ -81,32 +65,11 @@ final class DescriptionUpdateFilter
     public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handle(
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
         String groupId = request.groupId();
-        if (cluster.deployments().isWaiting(groupId, request.memberId())) {
-            return review(request, call);
-        }
         CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> response = broker.server(call, groupId)
-                .thenCompose(server -> server == NativeSupport.Server.PROXY
-                        ? serve(request, call)
-                        : call.sendToBroker(request, call.version()));
+                .thenCompose(
+                        server -> server == NativeSupport.Server.PROXY ? serve(request, call) : call.proceed(request));
         pendingPushes = CompletableFuture.allOf(pendingPushes, response).handle((done, failure) -> null);
         return response;
-    }
-
-    /**
-     * Handles the description of a member that is waiting to join. It is not stored, because that version may never
-     * run.
-     */
-    private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> review(
-            StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
-        PushHeader push = PushHeader.of(request);
-        return changes.described(
-                        push.groupId(),
-                        push.memberId(),
-                        checks.checkRequest(push, call).thenApply(allowed -> detachDescription(request)),
-                        call)
-                .handle((reviewed, failure) -> failure == null
-                        ? new StreamsGroupTopologyDescriptionUpdateResponseData()
-                        : errorResponse(push, errorOf(failure), failure, call));
     }
 
     private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> serve(
@@ -114,56 +77,19 @@ final class DescriptionUpdateFilter
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         return checks.check(push, call)
-                .thenCompose(topology -> {
-                    // The size is unknown after the description has been detached.
-                    int bytes = push.descriptionBytes().getAsInt();
-                    return store(request, topology, call).thenApply(stored -> bytes);
-                })
-                .handle((bytes, failure) -> failure == null ? accept(push, bytes) : reject(push, failure, call));
+                .thenCompose(topology -> cluster.pushRequests()
+                        .store(
+                                new MemberContext(call.context(), push.memberId(), topology),
+                                checks.member(push, call).flatMap(AcceptedMembers.Standing::instance),
+                                detachDescription(request)))
+                .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
     }
 
     /** Converts the description and removes it from the request, which stays in the heap until the response is sent. */
-    private static StreamsGroupTopologyDescription detachDescription(
-            StreamsGroupTopologyDescriptionUpdateRequestData request) {
+    static StreamsGroupTopologyDescription detachDescription(StreamsGroupTopologyDescriptionUpdateRequestData request) {
         TopologyDescription pushed = request.topologyDescription();
         request.setTopologyDescription(new TopologyDescription());
         return DescriptionCodec.decode(pushed);
-    }
-
-    private CompletableFuture<Void> store(
-            StreamsGroupTopologyDescriptionUpdateRequestData request, TopologyVersion topology, Call call) {
-        StreamsGroupTopologyDescription description = detachDescription(request);
-        MemberContext context = new MemberContext(call.context(), request.memberId(), topology);
-        if (!cluster.groups().isRepetitionDue(topology.groupId())) {
-            boolean isOfNewInstance = members.find(topology.groupId(), request.memberId())
-                    .flatMap(AcceptedMembers.MemberState::instance)
-                    .filter(Instance::answer)
-                    .isPresent();
-            return isOfNewInstance
-                    ? replace(context, topology, description)
-                    : cluster.plugin().setTopology(context, topology, description);
-        }
-        return cluster.plugin().refreshTopology(context, topology, description).whenComplete((stored, failure) -> {
-            if (failure == null || isPermanent(Errors.maybeUnwrapException(failure))) {
-                cluster.groups().repeated(topology.groupId());
-            }
-        });
-    }
-
-    /** Stores the description of a new instance if it differs. If that fails for now, the group is asked again. */
-    private CompletableFuture<Void> replace(
-            MemberContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return cluster.plugin().refreshTopology(context, topology, description).whenComplete((stored, failure) -> {
-            if (failure != null && !isPermanent(Errors.maybeUnwrapException(failure))) {
-                cluster.groups().repeatPush(topology.groupId(), cluster.nanoTime());
-            }
-        });
-    }
-
-    /** Returns whether the plugin would reject the same description again. */
-    private static boolean isPermanent(Throwable failure) {
-        return failure instanceof InvalidRequestException
-                || failure.getCause() instanceof TopologyDescriptionTooLargeException;
     }
 
     /**
@@ -198,39 +124,18 @@ final class DescriptionUpdateFilter
                 .handle((allowed, failure) -> reject(push, failure == null ? tooLarge : failure, call));
     }
 
-    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push, int descriptionBytes) {
+    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push) {
         cluster.groups().pushed(push.groupId(), Optional.empty());
-        cluster.groups().setDescriptionBytes(push.groupId(), descriptionBytes);
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
 
     private StreamsGroupTopologyDescriptionUpdateResponseData reject(PushHeader push, Throwable failure, Call call) {
-        ApiError error = errorOf(failure);
+        ApiError error = PushErrors.of(failure);
         // The other errors say nothing about the group, because the client may not be a member.
         if (error.error() == Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) {
             cluster.groups().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
         }
-        return errorResponse(push, error, failure, call);
-    }
-
-    private static ApiError errorOf(Throwable failure) {
-        Throwable cause = Errors.maybeUnwrapException(failure);
-        return cause instanceof ApiException
-                ? ApiError.fromThrowable(cause)
-                : new ApiError(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED, "Internal error. See the proxy log.");
-    }
-
-    private StreamsGroupTopologyDescriptionUpdateResponseData errorResponse(
-            PushHeader push, ApiError error, Throwable failure, Call call) {
-        LOG.warn(
-                call,
-                () -> "Topology description " + push + " was rejected with " + error.error() + ": "
-                        + LogText.quoted(String.valueOf(
-                                Errors.maybeUnwrapException(failure).getMessage())));
-        cluster.listener().pushRejected(error.error());
-        return new StreamsGroupTopologyDescriptionUpdateResponseData()
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message());
+        return PushErrors.respond(push, failure, call, cluster.listener());
     }
 }

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * KIP-1331 looks the same with and without a plugin. The proxy therefore probes it with a push that cannot succeed,
  * because it has no member id. Used only on the connection's event loop.
  */
-final class NativeSupport {
+public final class NativeSupport {
 
-    enum Server {
+    /** The side that serves descriptions. */
+    public enum Server {
         /** The proxy serves descriptions. */
         PROXY,
         /** The broker serves descriptions. The proxy changes nothing. */
@@ -69,7 +70,7 @@ final class NativeSupport {
      *
      * @param groupId a group on which the client probably has READ; without READ the probe is inconclusive
      */
-    CompletableFuture<Server> server(Call call, String groupId) {
+    public CompletableFuture<Server> server(Call call, String groupId) {
         return call.connection().brokerApis().thenCompose(apis -> {
             Server known = knownServer(apis);
             return known == Server.UNKNOWN ? probe(call, groupId) : CompletableFuture.completedFuture(known);

@@ -20,11 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class PushChecks {
 
     private final TopologyDescriptionFilters cluster;
-    private final AcceptedMembers members;
 
-    PushChecks(TopologyDescriptionFilters cluster, AcceptedMembers members) {
+    PushChecks(TopologyDescriptionFilters cluster) {
         this.cluster = cluster;
-        this.members = members;
     }
 
     /**
@@ -37,7 +35,7 @@ final class PushChecks {
                 .thenCompose(allowed -> GroupQueries.describe(call, push.groupId())
                         .thenCombine(
                                 call.connection().clusterId(),
-                                (group, clusterId) -> topologyOf(push, group, clusterId)));
+                                (group, clusterId) -> topologyOf(push, group, clusterId, call)));
     }
 
     /** Runs the checks that do not depend on the group's members. They are sufficient for a waiting member. */
@@ -47,7 +45,7 @@ final class PushChecks {
                 throw error.exception();
             }
             if (error == Errors.NONE) {
-                requireNotTooLarge(push);
+                requireNotTooLarge(push, call);
             }
             requireIds(push);
             if (error != Errors.NONE) {
@@ -64,22 +62,27 @@ final class PushChecks {
         return error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private void requireNotTooLarge(PushHeader push) {
+    private void requireNotTooLarge(PushHeader push, Call call) {
         int maxBytes = cluster.settings().maxBytes();
         int bytes = push.descriptionBytes().getAsInt();
         if (maxBytes <= 0 || bytes <= maxBytes) {
             return;
         }
         // Other clients must not prevent the members from being asked.
-        if (members.find(push.groupId(), push.memberId()).isPresent()) {
+        if (member(push, call).isPresent()) {
             cluster.groups()
                     .current(push.groupId())
                     .filter(current -> current.epoch() == push.epoch())
-                    .ifPresent(cluster.groups()::markTooLarge);
+                    .ifPresent(cluster.pushRequests()::markTooLarge);
         }
         throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
                 "The topology description of " + bytes + " bytes is larger than the " + maxBytes + " bytes that "
                         + TopologyDescriptionSettings.MAX_BYTES_NAME + " allows.");
+    }
+
+    /** Returns the member that a push names, if the broker has accepted it on the same connection. */
+    Optional<AcceptedMembers.Standing> member(PushHeader push, Call call) {
+        return cluster.groups().accepted().find(call.connection().id(), push.groupId(), push.memberId());
     }
 
     private static void requireIds(PushHeader push) {
@@ -91,11 +94,11 @@ final class PushChecks {
         }
     }
 
-    private TopologyVersion topologyOf(PushHeader push, DescribedGroup group, String clusterId) {
+    private TopologyVersion topologyOf(PushHeader push, DescribedGroup group, String clusterId, Call call) {
         Errors error = Errors.forCode(group.errorCode());
         return switch (error) {
             case NONE -> described(push, group, clusterId);
-            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> fromHeartbeats(push);
+            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> fromHeartbeats(push, call);
             default -> throw error.exception(group.errorMessage());
         };
     }
@@ -116,9 +119,8 @@ final class PushChecks {
      * Returns the topology that is known from the member's heartbeats. Used if the client has READ on the group, but
      * the broker does not let it describe the group.
      */
-    private TopologyVersion fromHeartbeats(PushHeader push) {
-        AcceptedMembers.MemberState member =
-                members.find(push.groupId(), push.memberId()).orElseThrow(() -> unknownMember(push));
+    private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
+        AcceptedMembers.Standing member = member(push, call).orElseThrow(() -> unknownMember(push));
         TopologyVersion topology = cluster.groups()
                 .current(push.groupId())
                 .or(() -> member.joinedWith(push.groupId()))

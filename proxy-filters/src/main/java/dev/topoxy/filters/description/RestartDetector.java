@@ -1,69 +1,66 @@
 package dev.topoxy.filters.description;
 
-import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.GroupQueries.GroupState;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Detects, before a member joins, that its group was deleted or that all members had left. The application may have
  * changed in both cases. The broker reports neither, because the topics and the epoch may be the same as before. The
- * detector therefore describes the group before it forwards the join. Used only on the connection's event loop.
+ * detector therefore describes the group before it forwards the join. The first filter of its API.
  */
-final class RestartDetector {
+final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
 
     private static final Logger log = LoggerFactory.getLogger(RestartDetector.class);
 
     private final TopologyDescriptionFilters cluster;
-    private final NativeSupport broker;
 
-    RestartDetector(TopologyDescriptionFilters cluster, NativeSupport broker) {
+    RestartDetector(TopologyDescriptionFilters cluster) {
         this.cluster = cluster;
-        this.broker = broker;
     }
 
-    /**
-     * Deletes the state of an earlier group if this heartbeat is the first join of a new group with the same id.
-     *
-     * @return the time at which the group had no members, on the clock of the proxy, if the application has restarted;
-     *     otherwise empty
-     */
-    CompletableFuture<OptionalLong> beforeHeartbeat(
-            StreamsGroupHeartbeatRequestData request, Call call, BrokerApis apis) {
-        boolean join = request.memberEpoch() == 0 && request.topology() != null;
-        String groupId = request.groupId();
-        if (!join || broker.isExcluded(apis) || !cluster.remembers(groupId)) {
-            return CompletableFuture.completedFuture(OptionalLong.empty());
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.STREAMS_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
+            StreamsGroupHeartbeatRequestData request, Call call) {
+        if (request.memberEpoch() != 0 || request.topology() == null) {
+            return call.proceed(request);
         }
+        return call.connection()
+                .brokerApis()
+                .thenCompose(apis -> cluster.nativeSupport().isExcluded(apis) || !cluster.remembers(request.groupId())
+                        ? call.proceed(request)
+                        : examine(request.groupId(), call).thenCompose(examined -> call.proceed(request)));
+    }
+
+    /** Forgets the group if it was deleted, and records if it is empty. Never fails. */
+    private CompletableFuture<Void> examine(String groupId, Call call) {
         long now = cluster.nanoTime();
         return GroupQueries.state(call, groupId)
-                .thenApply(state -> {
+                .thenAccept(state -> {
                     // When several members join at once, the first of them may have created the group after the broker
                     // was asked.
                     if (state == GroupState.NOT_FOUND && !cluster.groups().isNewSince(groupId, now)) {
                         cluster.forget(groupId, call);
+                    } else if (state == GroupState.EMPTY) {
+                        cluster.pushRequests().foundEmpty(groupId, now);
                     }
-                    return state == GroupState.EMPTY ? OptionalLong.of(now) : OptionalLong.empty();
                 })
                 .exceptionally(failure -> {
                     log.debug("Cannot determine whether group {} is empty", LogText.quoted(groupId), failure);
-                    return OptionalLong.empty();
+                    return null;
                 });
-    }
-
-    /**
-     * Requests another push after the first member has joined, if the settings and the plugin allow that. This includes
-     * groups without a stored description, because the plugin may have rejected the previous one permanently.
-     */
-    void afterRestart(String groupId, long emptyAt) {
-        if (cluster.refreshesDescriptions()) {
-            cluster.groups().repeatPush(groupId, emptyAt);
-        }
     }
 }

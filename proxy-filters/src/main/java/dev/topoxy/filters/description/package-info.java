@@ -1,6 +1,6 @@
 /**
  * The filters for topology descriptions, one for each API. {@code TopologyDescriptionFilters} creates them and owns the
- * state that they share. {@code PushDecision} decides after each heartbeat whether the member is asked for its topology
+ * state that they share. {@code PushRequestFilter} decides after each heartbeat whether the member is asked for its topology
  * description.
  */
 @NullMarked

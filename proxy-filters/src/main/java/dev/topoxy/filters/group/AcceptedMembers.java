@@ -2,119 +2,90 @@ package dev.topoxy.filters.group;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.topology.Digest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The members whose last heartbeat on this connection was accepted by the broker. An accepted heartbeat proves
- * membership and READ on the group. This is the only proof if the broker does not let the client describe the group.
- * All connections of a cluster share one map, which evicts the least recently used members. Ids are stored as digests,
- * so long ids need no more memory than short ones.
+ * The members whose last heartbeat on a connection was accepted by the broker. An accepted heartbeat proves membership
+ * and READ on the group. This is the only proof if the broker does not let the client describe the group. Ids are stored
+ * as digests, so long ids need no more memory than short ones. Thread-safe.
  */
 public final class AcceptedMembers {
-
     /** Longer than a member's session timeout. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    private static final int BYTES_PER_MEMBER = 144 + Instance.BYTES;
-
-    private final BoundedMap<Key, MemberState> members;
-
-    /** Returns the map for all connections of a cluster. */
-    static BoundedMap<Key, MemberState> ofCluster(HeapShare share, LongSupplier nanoTime) {
-        return new BoundedMap<>(share, (key, member) -> BYTES_PER_MEMBER, EXPIRY, nanoTime);
-    }
-
-    AcceptedMembers(BoundedMap<Key, MemberState> members) {
-        this.members = members;
-    }
-
     /**
-     * Records that the broker accepted a heartbeat and returned this status. A null status means unchanged since the
-     * last heartbeat.
+     * One member on one connection.
+     *
+     * @param outdated whether the member's topology is older than the group's
+     * @param joined the topology and the instance with which it has joined, if it did so on this connection
      */
-    public MemberState accepted(
-            String groupId, String memberId, @Nullable List<StreamsGroupHeartbeatResponseData.Status> status) {
-        MemberState member = Objects.requireNonNull(
-                members.compute(key(groupId, memberId), known -> known == null ? new MemberState() : known));
-        if (status != null) {
-            member.stale = isStale(status);
-        }
-        return member;
-    }
-
-    /** Removes a member that left, or whose heartbeat the broker rejected. */
-    public void dropped(String groupId, String memberId) {
-        members.remove(key(groupId, memberId));
-    }
-
-    /** Returns the member if the broker accepted its last heartbeat on this connection. */
-    public Optional<MemberState> find(String groupId, String memberId) {
-        return Optional.ofNullable(members.get(key(groupId, memberId)));
-    }
-
-    private Key key(String groupId, String memberId) {
-        return new Key(this, new Digest().add(groupId).add(memberId).finishAsUuid());
-    }
-
-    private static boolean isStale(List<StreamsGroupHeartbeatResponseData.Status> status) {
-        byte stale = StreamsGroupHeartbeatResponse.Status.STALE_TOPOLOGY.code();
-        for (StreamsGroupHeartbeatResponseData.Status each : status) {
-            if (each.statusCode() == stale) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The state of one member, according to the broker. */
-    public static final class MemberState {
-
-        private boolean stale;
-        private int epoch;
-        private @Nullable Uuid topologyId;
-        private @Nullable Instance instance;
-
-        private MemberState() {}
-
-        /** Returns whether the member's topology is older than the group's. */
-        public boolean isStale() {
-            return stale;
-        }
-
-        /** Returns whether the member joined on this connection with the group's topology. */
-        public boolean hasJoined() {
-            return !stale && topologyId != null;
-        }
+    public record Standing(boolean outdated, Optional<Joined> joined) {
+        private static final Standing NEW = new Standing(false, Optional.empty());
 
         /** Returns the group's topology if the member joined with it on this connection. */
         public Optional<TopologyVersion> joinedWith(String groupId) {
-            return stale || topologyId == null
-                    ? Optional.empty()
-                    : Optional.of(new TopologyVersion(groupId, epoch, topologyId));
+            return joined.filter(join -> !outdated)
+                    .map(join -> new TopologyVersion(groupId, join.epoch, join.topologyId));
         }
 
-        /** Returns the member's instance if the member joined on this connection. */
         public Optional<Instance> instance() {
-            return Optional.ofNullable(instance);
-        }
-
-        public void joined(TopologyVersion topology, Instance joining) {
-            instance = joining;
-            epoch = topology.epoch();
-            topologyId = topology.id();
+            return joined.map(Joined::instance);
         }
     }
 
-    /** One member on one connection. */
-    record Key(AcceptedMembers connection, Uuid member) {}
+    /** The topology and the instance of a join. */
+    public record Joined(int epoch, Uuid topologyId, Instance instance) {}
+
+    private record Key(ConnectionId connection, Uuid member) {
+        static Key of(ConnectionId connection, String groupId, String memberId) {
+            return new Key(connection, new Digest().add(groupId).add(memberId).finishAsUuid());
+        }
+
+        static Key of(Origin origin) {
+            return of(origin.connection(), origin.groupId(), origin.memberId());
+        }
+    }
+
+    private final BoundedMap<Key, Standing> members;
+
+    AcceptedMembers(HeapShare share, LongSupplier nanoTime) {
+        members = new BoundedMap<>(share, EXPIRY, nanoTime);
+    }
+
+    void add(MemberEvent.Accepted event) {
+        Key key = Key.of(event.origin());
+        Standing known = members.use(key);
+        Standing before = known == null ? Standing.NEW : known;
+        boolean outdated = event.outdated().orElse(before.outdated);
+        if (known == null || outdated != known.outdated) {
+            members.put(key, new Standing(outdated, before.joined));
+        }
+    }
+
+    /** Removes a member that has left or was rejected. Returns whether it was accepted on this connection before. */
+    boolean remove(Origin origin) {
+        Key key = Key.of(origin);
+        boolean known = members.get(key) != null;
+        members.remove(key);
+        return known;
+    }
+
+    /** Records that a member has joined with the group's topology, and returns its new standing. */
+    public Standing joined(ConnectionId connection, String memberId, TopologyVersion topology, Instance instance) {
+        Standing standing = new Standing(false, Optional.of(new Joined(topology.epoch(), topology.id(), instance)));
+        members.put(Key.of(connection, topology.groupId(), memberId), standing);
+        return standing;
+    }
+
+    /** Returns the member if the broker accepted its last heartbeat on this connection. */
+    public Optional<Standing> find(ConnectionId connection, String groupId, String memberId) {
+        return Optional.ofNullable(members.get(Key.of(connection, groupId, memberId)));
+    }
 }

@@ -1,28 +1,19 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.core.limit.MeasuredMap;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The members of one streams group and their tasks, as learned from heartbeats. Clients and brokers only send fields
- * that have changed, so the tasks of a member may be unknown for a while after the proxy has started.
- *
- * <p>A typical member with ten tasks uses about 1.5 KB of heap. Thread-safe.
+ * The members of one group and their tasks, as learned from events. Clients and brokers only send what has changed, so
+ * the tasks of a member may be unknown for a while after the proxy has started. Thread-safe.
  */
 public final class GroupMembers {
 
@@ -41,10 +32,9 @@ public final class GroupMembers {
     private static final Duration COUNT_AGAIN = Duration.ofMinutes(5);
 
     /** Members in the order of their last heartbeats. */
-    private final Map<String, Member> members = new LinkedHashMap<>();
+    private final MeasuredMap<String, Member> members = new MeasuredMap<>();
 
     private final RebalanceLog rebalances = new RebalanceLog();
-    private long memberBytes;
 
     /** Epoch of the group, which changes with its members. */
     private int epoch;
@@ -53,49 +43,41 @@ public final class GroupMembers {
     private int processes;
     private Instant countAt = Instant.MAX;
 
-    /** Records a heartbeat that the broker accepted, unless the member leaves with it. */
-    public synchronized void heartbeat(
-            StreamsGroupHeartbeatRequestData request,
-            StreamsGroupHeartbeatResponseData response,
-            AuthorizableRequestContext client,
-            Instant now) {
-        boolean joins = request.memberEpoch() == 0;
-        if (response.memberEpoch() > epoch || joins) {
-            epoch = response.memberEpoch();
+    /** Records that the coordinator has accepted a member. */
+    public synchronized void accepted(MemberEvent.Accepted event, Instant now) {
+        String memberId = event.origin().memberId();
+        boolean joins = event.join().isPresent();
+        if (event.epoch() > epoch || joins) {
+            epoch = event.epoch();
             countAt = now.plus(COUNT_DELAY);
         }
-        Member known = members.get(request.memberId());
+        Member known = members.get(memberId);
         if (joins && known != null && !known.active().isEmpty()) {
             // The member has released its tasks, because the broker had removed it from the group.
             removed(known.id(), now);
             known = null;
         }
-        if (known == null
-                && (members.size() == MAX_MEMBERS || request.memberId().length() > Member.MAX_CHARS)) {
+        if (known == null && (members.size() == MAX_MEMBERS || memberId.length() > Member.MAX_CHARS)) {
             return;
         }
-        Member member = known == null ? Member.of(request, client, now) : known.seen(now);
+        Member member = known == null ? Member.of(event, now) : known.seen(now);
         if (known == null && joins) {
             rebalances.changed(Cause.JOINED, member, now);
         }
-        if (request.topology() != null && rebalances.isWaiting()) {
-            rebalances.forgetWaitingOutside(request.topology().subtopologies().stream()
-                    .map(StreamsGroupHeartbeatRequestData.Subtopology::subtopologyId)
-                    .collect(Collectors.toSet()));
+        event.join().flatMap(MemberEvent.Join::subtopologies).ifPresent(rebalances::forgetWaitingOutside);
+        if (event.assignment().isPresent()) {
+            MemberEvent.Assignment assignment = event.assignment().get();
+            reassign(member, assignment.tasks(), assignment.heartbeatInterval(), now);
+            member = member.with(assignment.tasks());
+        } else if (event.owned().isPresent() && !joins) {
+            member = member.with(member.tasks().orElse(event.owned().get()));
         }
-        if (response.activeTasks() != null) {
-            Tasks assigned = Tasks.assigned(response);
-            reassign(member, assigned, Duration.ofMillis(response.heartbeatIntervalMs()), now);
-            member = member.with(assigned);
-        } else if (request.activeTasks() != null && !joins) {
-            member = member.with(member.tasks().orElseGet(() -> Tasks.owned(request)));
+        if (event.owned().isPresent()) {
+            Set<String> started = new HashSet<>(event.owned().get().active());
+            started.retainAll(new HashSet<>(member.active()));
+            rebalances.started(started, now);
         }
-        if (request.activeTasks() != null && rebalances.isWaiting()) {
-            Set<String> active = new HashSet<>(member.active());
-            rebalances.started(
-                    Tasks.owned(request.activeTasks()).filter(active::contains).collect(Collectors.toSet()), now);
-        }
-        put(member);
+        members.putLast(memberId, member);
         removeSilent(now);
     }
 
@@ -121,7 +103,7 @@ public final class GroupMembers {
                 removed(other.id(), now);
             } else {
                 rebalances.stopped(lost, other.lastSeen(), now);
-                drop(other.id());
+                members.remove(other.id());
             }
         }
     }
@@ -139,25 +121,27 @@ public final class GroupMembers {
     }
 
     /** Records how the broker describes the group. */
-    public synchronized void described(DescribedGroup group) {
-        countedEpoch = group.groupEpoch();
-        processes = (int) group.members().stream()
-                .map(StreamsGroupDescribeResponseData.Member::processId)
+    public synchronized void described(Roster roster) {
+        countedEpoch = roster.epoch();
+        processes = (int) roster.members().stream()
+                .map(Roster.Entry::processId)
                 .distinct()
                 .count();
-        for (StreamsGroupDescribeResponseData.Member described : group.members()) {
+        for (Roster.Entry described : roster.members()) {
             Member known = members.get(described.memberId());
             if (known != null && (known.tasks().isEmpty() || known.processId().isEmpty())) {
-                Member completed = known.with(described);
-                members.replace(known.id(), completed);
-                memberBytes += completed.bytes() - known.bytes();
+                members.replace(known.id(), known.with(described));
             }
         }
     }
 
+    synchronized boolean contains(String memberId) {
+        return members.get(memberId) != null;
+    }
+
     /** Records that a member has left the group. */
     public synchronized void left(String memberId, Instant now) {
-        Member member = drop(memberId);
+        Member member = members.remove(memberId);
         if (member != null) {
             rebalances.changed(Cause.LEFT, member, now);
             rebalances.stopped(member.active(), now, now);
@@ -166,7 +150,7 @@ public final class GroupMembers {
 
     /** Records that the broker has removed a member from the group. */
     public synchronized void removed(String memberId, Instant now) {
-        Member member = drop(memberId);
+        Member member = members.remove(memberId);
         if (member != null) {
             rebalances.changed(Cause.TIMED_OUT, member, now);
             rebalances.stopped(member.active(), member.lastSeen(), now);
@@ -192,7 +176,7 @@ public final class GroupMembers {
         for (Member other : others) {
             Member known = members.get(other.id());
             if (known != null && known.lastSeen().isBefore(other.lastSeen())) {
-                drop(known.id());
+                members.remove(known.id());
             }
         }
         endInterruptions(others);
@@ -215,7 +199,7 @@ public final class GroupMembers {
 
     private void removeSilent(Instant now) {
         Instant limit = now.minus(MAX_SILENCE);
-        while (!members.isEmpty()) {
+        while (!members.values().isEmpty()) {
             Member longestSilent = members.values().iterator().next();
             if (!longestSilent.lastSeen().isBefore(limit)) {
                 break;
@@ -225,31 +209,13 @@ public final class GroupMembers {
         rebalances.forgetWaiting(limit);
     }
 
-    private void put(Member member) {
-        Member before = members.remove(member.id());
-        members.put(member.id(), member);
-        if (before == null) {
-            memberBytes += member.bytes();
-        } else if (!before.tasks().equals(member.tasks())) {
-            memberBytes += member.bytes() - before.bytes();
-        }
-    }
-
-    private @Nullable Member drop(String memberId) {
-        Member member = members.remove(memberId);
-        if (member != null) {
-            memberBytes -= member.bytes();
-        }
-        return member;
-    }
-
     /**
      * Returns whether a client can be a member, as far as heartbeats show. Returns true if there were none recently, or
      * if there are too many members to know all of them.
      */
     public synchronized boolean mayContain(String memberId, Instant now) {
         removeSilent(now);
-        return members.isEmpty() || members.size() == MAX_MEMBERS || members.containsKey(memberId);
+        return members.values().isEmpty() || members.size() == MAX_MEMBERS || members.get(memberId) != null;
     }
 
     /** Returns the number of members. */
@@ -263,10 +229,5 @@ public final class GroupMembers {
         removeSilent(now);
         OptionalInt all = epoch == countedEpoch ? OptionalInt.of(processes) : OptionalInt.empty();
         return new Membership(List.copyOf(members.values()), rebalances.newestFirst(), all);
-    }
-
-    /** Returns the heap size, in bytes. */
-    public synchronized long bytes() {
-        return memberBytes + rebalances.bytes();
     }
 }

@@ -1,8 +1,12 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.topology.Digest;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,34 +16,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * The current topologies of the groups in one cluster whose members send heartbeats through this proxy. A group expires
- * after an hour without heartbeats. When memory is low, the least recently seen groups are evicted earlier. An evicted
- * group only costs another request to the broker.
+ * The model of one cluster's groups: their members, instances, rebalances and current topologies. It learns them from
+ * {@link MemberEvent}s, and attaches the observers that produce these. A group expires after an hour without heartbeats.
+ * When memory is low, the least recently seen groups are evicted earlier, and learned again when they return.
  *
  * <p>Thread-safe; no method blocks.
  */
-public final class GroupRegistry {
+public final class GroupRegistry implements Feature {
 
     /** The delay before the broker is asked again, after it did not describe a group's topology. */
     public static final Duration DESCRIBE_RETRY = Duration.ofSeconds(30);
 
     /** Much longer than any member's session timeout. */
     private static final Duration EXPIRY = Duration.ofHours(1);
-
-    /** If a member joins again after this time, its instance is taken for a new one. */
-    private static final Duration INSTANCE_EXPIRY = Duration.ofDays(7);
 
     /**
      * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
@@ -48,8 +43,8 @@ public final class GroupRegistry {
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 32;
 
     private final BoundedMap<String, TrackedGroup> groups;
-    private final BoundedMap<AcceptedMembers.Key, AcceptedMembers.MemberState> members;
-    private final BoundedMap<Uuid, Instance> instances;
+    private final AcceptedMembers accepted;
+    private final Instances instances;
     private final long maxPartialTopologyBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
@@ -67,41 +62,55 @@ public final class GroupRegistry {
      * @param clock the clock for members and rebalances
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
-        this.groups = new BoundedMap<>(share, (groupId, group) -> group.bytes(groupId), EXPIRY, nanoTime);
-        this.members = AcceptedMembers.ofCluster(share, nanoTime);
-        this.instances = new BoundedMap<>(share, (key, instance) -> instance.bytes(), INSTANCE_EXPIRY, nanoTime);
+        this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.accepted = new AcceptedMembers(share, nanoTime);
+        this.instances = new Instances(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
         this.nanoTime = nanoTime;
         this.clock = clock;
     }
 
-    /** Returns an empty set of accepted members for a new connection. */
-    public AcceptedMembers newConnection() {
-        return new AcceptedMembers(members);
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of();
     }
 
-    /** Returns the instance that a joining member belongs to, if another join has made it known. */
-    public Optional<Instance> knownInstance(StreamsGroupHeartbeatRequestData join, String clientId) {
-        return Optional.ofNullable(instances.get(instanceKey(join)))
-                .filter(known -> known.includes(join.memberId(), clientId, nanoTime.getAsLong()));
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(new StreamsObserver(connection.id(), this::record));
     }
 
-    /** Returns the instance that a joining member belongs to. The client must have READ on the group. */
-    public Instance instance(StreamsGroupHeartbeatRequestData join, String clientId) {
-        long now = nanoTime.getAsLong();
-        return Objects.requireNonNull(instances.compute(instanceKey(join), known -> {
-            Instance instance =
-                    known != null && known.includes(join.memberId(), clientId, now) ? known : new Instance(now);
-            instance.add(join.memberId(), clientId);
-            return instance;
-        }));
+    /** Records what a coordinator has said about a member. */
+    public void record(MemberEvent event) {
+        String groupId = event.origin().groupId();
+        String memberId = event.origin().memberId();
+        if (event instanceof MemberEvent.Accepted alive) {
+            accepted.add(alive);
+            TrackedGroup group = groups.use(groupId);
+            if (group == null || alive.hasNews() || !group.members().contains(memberId)) {
+                change(groupId, changed -> changed.members().accepted(alive, now()));
+            } else {
+                group.seen(nanoTime.getAsLong());
+                group.members().accepted(alive, now());
+            }
+            return;
+        }
+        boolean wasMember = accepted.remove(event.origin());
+        if (event instanceof MemberEvent.Left) {
+            changeIfKnown(groupId, group -> group.members().left(memberId, now()));
+        } else if (wasMember && event instanceof MemberEvent.Rejected rejected && rejected.endsMembership()) {
+            // Any client can cause these errors for another member, but not on that member's connection.
+            changeIfKnown(groupId, group -> group.members().removed(memberId, now()));
+        }
     }
 
-    private static Uuid instanceKey(StreamsGroupHeartbeatRequestData join) {
-        return new Digest()
-                .add(join.groupId())
-                .add(Objects.requireNonNullElse(join.processId(), join.memberId()))
-                .finishAsUuid();
+    /** Returns the members that have proven their membership on a connection. */
+    public AcceptedMembers accepted() {
+        return accepted;
+    }
+
+    public Instances instances() {
+        return instances;
     }
 
     /** Returns the group's topology if it is known, and marks the group as seen. */
@@ -140,28 +149,19 @@ public final class GroupRegistry {
         find(groupId).ifPresent(group -> group.describeFailed(nanoTime.getAsLong() + DESCRIBE_RETRY.toNanos()));
     }
 
-    /**
-     * Returns whether the caller must ask its member to push the description of this topology.
-     *
-     * @param pluginRequiresPush returns whether the plugin requires a push; not called if the description is too large
-     */
-    public boolean requestPush(TopologyVersion topology, BooleanSupplier pluginRequiresPush) {
-        TrackedGroup group = groups.get(topology.groupId());
-        if (group == null) {
-            return pluginRequiresPush.getAsBoolean();
-        }
-        return !group.pushes().isTooLarge(topology.id())
-                && group.pushes().request(pluginRequiresPush.getAsBoolean(), nanoTime.getAsLong());
+    /** Records that a member of the group supports the API version in which it can be asked to push. */
+    public void markCanPush(String groupId) {
+        find(groupId).ifPresent(TrackedGroup::markCanPush);
+    }
+
+    /** Records that a member was asked for the group's description. */
+    public void pushRequested(String groupId) {
+        find(groupId).ifPresent(group -> group.pushRequested(nanoTime.getAsLong()));
     }
 
     /** Returns whether a requested push of the group's description is missing or was rejected. */
     public boolean isPushOutstanding(String groupId) {
-        return find(groupId).filter(group -> group.pushes().isOutstanding()).isPresent();
-    }
-
-    /** Records that the description of this topology is too large. It is not requested again. */
-    public void markTooLarge(TopologyVersion topology) {
-        change(topology.groupId(), group -> group.pushes().tooLarge(topology.id()));
+        return find(groupId).filter(TrackedGroup::isPushOutstanding).isPresent();
     }
 
     /**
@@ -170,80 +170,20 @@ public final class GroupRegistry {
      * @param rejection the reason why it was rejected, or empty if it was accepted
      */
     public void pushed(String groupId, Optional<String> rejection) {
-        changeIfKnown(groupId, group -> group.pushes().pushed(rejection));
-    }
-
-    /** Records the size of a group's stored description. */
-    public void setDescriptionBytes(String groupId, int bytes) {
-        find(groupId).ifPresent(group -> group.setDescriptionBytes(bytes));
-    }
-
-    /** Returns the size of the group's description when it was last pushed or loaded, or 0 if it is not known. */
-    public int descriptionBytes(String groupId) {
-        return find(groupId).map(TrackedGroup::descriptionBytes).orElse(0);
-    }
-
-    /**
-     * Requests another push after a restart of the application, because the topology may have changed. Applies even if
-     * the last push was rejected.
-     *
-     * @param since the time of the restart, on this registry's clock; a request after that time is sufficient
-     */
-    public void repeatPush(String groupId, long since) {
-        change(groupId, group -> group.pushes().repeat(since));
-    }
-
-    /** Returns whether a push is due that may replace a stored description. */
-    public boolean isRepetitionDue(String groupId) {
-        return find(groupId).filter(group -> group.pushes().isRepetitionDue()).isPresent();
-    }
-
-    /** Records that the push that was due has succeeded, or that repeating it cannot help. */
-    public void repeated(String groupId) {
-        find(groupId).ifPresent(group -> group.pushes().repeated(nanoTime.getAsLong()));
-    }
-
-    /**
-     * Records a heartbeat that the broker accepted, unless the member leaves with it.
-     *
-     * @param canPush whether the member supports the API version in which it can be asked to push
-     */
-    public void heartbeat(
-            StreamsGroupHeartbeatRequestData request,
-            StreamsGroupHeartbeatResponseData response,
-            AuthorizableRequestContext client,
-            boolean canPush) {
-        change(request.groupId(), group -> {
-            group.members().heartbeat(request, response, client, now());
-            if (canPush) {
-                group.markCanPush();
-            }
-        });
+        changeIfKnown(groupId, group -> group.pushed(rejection));
     }
 
     /**
      * Returns whether the caller must ask the broker to describe the group, because its members have changed. Returns
      * true to one caller at a time.
      */
-    public boolean startCounting(String groupId) {
+    boolean startCounting(String groupId) {
         return find(groupId).map(group -> group.members().startCounting(now())).orElse(false);
     }
 
     /** Records how the broker describes a group, to count members that use other proxies. */
-    public void described(DescribedGroup described) {
-        if (described.errorCode() == Errors.NONE.code()) {
-            changeIfKnown(described.groupId(), group -> group.members().described(described));
-        }
-    }
-
-    /** Records that a member has left its group. */
-    public void left(String groupId, String memberId) {
-        changeIfKnown(groupId, group -> group.members().left(memberId, now()));
-    }
-
-    /** Records that the broker has removed a member from its group. */
-    public void removed(String groupId, String memberId) {
-        changeIfKnown(groupId, group -> group.members().removed(memberId, now()));
+    void described(String groupId, Roster roster) {
+        changeIfKnown(groupId, group -> group.members().described(roster));
     }
 
     /**
@@ -288,7 +228,7 @@ public final class GroupRegistry {
     /** Stores the partial topology from the accepted join of a member that cannot push, unless it is too large. */
     public void learnPartialTopology(String groupId, StreamsGroupHeartbeatRequestData.Topology joined) {
         PartialTopology topology = PartialTopology.of(joined);
-        if (topology.bytes() <= maxPartialTopologyBytes) {
+        if (HeapSize.of(topology) <= maxPartialTopologyBytes) {
             changeIfKnown(groupId, group -> group.learn(topology));
         }
     }
@@ -328,7 +268,7 @@ public final class GroupRegistry {
         return groups.size();
     }
 
-    /** Returns a group without marking it as used. If the caller changes its size, the next heartbeat updates that. */
+    /** Returns a group without marking it as used. The caller must not let it grow. */
     private Optional<TrackedGroup> find(String groupId) {
         return Optional.ofNullable(groups.get(groupId));
     }

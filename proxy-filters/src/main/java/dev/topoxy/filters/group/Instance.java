@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One process of an application, from its start to its end. Each of its stream threads is a member of the group. A new
@@ -14,36 +15,29 @@ import java.util.Optional;
  */
 public final class Instance {
 
-    /** The heap size of an instance with one thread. */
-    static final int BYTES = 300;
-
-    private static final int BYTES_PER_THREAD = 72;
-
     /** The time in which the threads of an instance join. A later one could belong to the next instance. */
     private static final long START_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final int MAX_THREADS = 256;
 
-    /** The steps of finding out whether the instance has the stored description, in their order. */
-    private enum Phase {
-        NEW,
-        COMPARING,
-        MUST_PUSH,
-        ASKED,
-        SETTLED
-    }
+    private static final AtomicLong NEXT_ID = new AtomicLong();
 
+    private final long id = NEXT_ID.getAndIncrement();
     private final long startedAt;
 
     /** Member ids by client ids. Both are hash codes, because clients can make them long. */
     private final Map<Integer, Integer> threads = new HashMap<>(2);
 
-    private Phase phase = Phase.NEW;
     private Optional<String> digest = Optional.empty();
     private boolean admitted;
 
     Instance(long now) {
         startedAt = now;
+    }
+
+    /** Returns a number that no other instance at this proxy has. */
+    public long id() {
+        return id;
     }
 
     /** Returns whether a member with the process id of this instance is one of its threads. */
@@ -72,43 +66,8 @@ public final class Instance {
         digest = Optional.of(pushed);
     }
 
-    /** Returns true to the first caller, which must then call {@link #compareWith}. */
-    public synchronized boolean startComparing() {
-        return advance(Phase.NEW, Phase.COMPARING);
-    }
-
-    /** Requires a push if a description is stored, unless the instance is known to have the same one. */
-    public synchronized void compareWith(Optional<String> storedDigest) {
-        advance(
-                Phase.COMPARING,
-                storedDigest.isEmpty() || storedDigest.equals(digest) ? Phase.SETTLED : Phase.MUST_PUSH);
-    }
-
-    /** Returns whether the caller must ask its member for the description. Returns true at most once. */
-    public synchronized boolean ask() {
-        return advance(Phase.MUST_PUSH, Phase.ASKED);
-    }
-
-    /** Records a push. Returns whether it is the one that {@link #ask} has required. */
-    public synchronized boolean answer() {
-        return advance(Phase.ASKED, Phase.SETTLED);
-    }
-
-    /** Records that the instance is asked for another reason, which is sufficient. */
-    public synchronized void settle() {
-        phase = Phase.SETTLED;
-    }
-
-    private boolean advance(Phase from, Phase to) {
-        if (phase != from) {
-            return false;
-        }
-        phase = to;
-        return true;
-    }
-
-    /** Returns the heap size, in bytes. */
-    synchronized long bytes() {
-        return BYTES + (long) BYTES_PER_THREAD * threads.size();
+    /** Returns the digest of the instance's description, if it has pushed it for a review. */
+    public synchronized Optional<String> digest() {
+        return digest;
     }
 }

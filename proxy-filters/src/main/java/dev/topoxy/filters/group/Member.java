@@ -1,14 +1,11 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.limit.HeapSize;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
@@ -35,20 +32,18 @@ public record Member(
     /** Maximum length of a name. Longer client ids are cut off. Members with a longer member id are not tracked. */
     static final int MAX_CHARS = 200;
 
-    /** Heap size of the objects of each member, without names and tasks. */
-    static final int BYTES = 250;
-
     private static final Pattern THREAD = Pattern.compile("(.+)-StreamThread-(\\d{1,9})(-consumer)?");
     private static final Pattern GENERATED = Pattern.compile("(.+-\\p{XDigit}{8})(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     /** Returns the sender of a request, without its tasks. */
-    static Member of(StreamsGroupHeartbeatRequestData request, AuthorizableRequestContext client, Instant now) {
+    static Member of(MemberEvent.Accepted event, Instant now) {
+        AuthorizableRequestContext client = event.origin().client();
         return new Member(
-                request.memberId(),
+                event.origin().memberId(),
                 shortened(client.clientId()),
                 client.clientAddress().getHostAddress(),
-                Optional.ofNullable(request.processId()).map(Member::shortened),
-                Optional.ofNullable(request.instanceId()).map(Member::shortened),
+                event.join().flatMap(MemberEvent.Join::processId).map(Member::shortened),
+                event.join().flatMap(MemberEvent.Join::instanceId).map(Member::shortened),
                 now,
                 now,
                 Optional.empty());
@@ -68,7 +63,7 @@ public record Member(
     }
 
     /** Returns this member, completed with the broker's description. */
-    Member with(StreamsGroupDescribeResponseData.Member described) {
+    Member with(Roster.Entry described) {
         return new Member(
                 id,
                 clientId,
@@ -77,7 +72,7 @@ public record Member(
                 instanceId,
                 lastSeen,
                 tasksChanged,
-                tasks.or(() -> Optional.of(Tasks.described(described.assignment()))));
+                tasks.or(() -> Optional.of(described.tasks())));
     }
 
     /** Returns the active tasks, as far as they are known. */
@@ -107,16 +102,5 @@ public record Member(
     public static OptionalInt thread(String clientId) {
         Matcher thread = THREAD.matcher(clientId);
         return thread.matches() ? OptionalInt.of(Integer.parseInt(thread.group(2))) : OptionalInt.empty();
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return BYTES
-                + HeapSize.of(id)
-                + HeapSize.of(clientId)
-                + HeapSize.of(address)
-                + processId.map(HeapSize::of).orElse(0L)
-                + instanceId.map(HeapSize::of).orElse(0L)
-                + tasks.map(Tasks::bytes).orElse(0L);
     }
 }

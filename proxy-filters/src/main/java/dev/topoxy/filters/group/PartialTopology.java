@@ -1,6 +1,5 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.limit.HeapSize;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -11,9 +10,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
  * 4.4 push no description, so this is all that is known about their topology. Names are text from clients.
  */
 public record PartialTopology(List<Subtopology> subtopologies) {
-
-    /** The heap size of the record and its lists. */
-    private static final int BYTES_PER_SUBTOPOLOGY = 256;
 
     /**
      * The topics of one subtopology.
@@ -38,20 +34,6 @@ public record PartialTopology(List<Subtopology> subtopologies) {
 
         private int topics() {
             return sourceTopics.size() + repartitionSources.size() + repartitionSinks.size() + changelogs.size();
-        }
-
-        private long bytes() {
-            return BYTES_PER_SUBTOPOLOGY
-                    + HeapSize.of(id)
-                    + bytes(sourceTopics)
-                    + bytes(sourcePatterns)
-                    + bytes(repartitionSources)
-                    + bytes(repartitionSinks)
-                    + bytes(changelogs);
-        }
-
-        private static long bytes(List<String> names) {
-            return names.stream().mapToLong(HeapSize::of).sum();
         }
     }
 
@@ -102,10 +84,5 @@ public record PartialTopology(List<Subtopology> subtopologies) {
 
     private static <T> List<String> names(List<T> topics, Function<T, String> name) {
         return topics.stream().map(name).toList();
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return subtopologies.stream().mapToLong(Subtopology::bytes).sum();
     }
 }

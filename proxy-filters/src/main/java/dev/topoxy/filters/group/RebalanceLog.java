@@ -1,6 +1,5 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
@@ -38,13 +37,8 @@ final class RebalanceLog {
     /** Time until clients have reported that a task is being restored. */
     private static final Duration RESTORE_REPORTED = Duration.ofMinutes(1);
 
-    private static final int BYTES = 400;
-    private static final int BYTES_PER_MEMBER = 64;
-    private static final int BYTES_PER_TASK = 72;
-
     private final ArrayDeque<Entry> newestFirst = new ArrayDeque<>();
     private int last;
-    private long bytes;
 
     /** An interruption of any number of tasks. */
     private record Stop(Instant from, Optional<Instant> to, Reason reason) {
@@ -101,19 +95,6 @@ final class RebalanceLog {
                                     each.getValue(), each.getKey().from, each.getKey().to, each.getKey().reason))
                             .toList());
         }
-
-        private long bytes() {
-            return BYTES
-                    + members.stream()
-                            .mapToLong(id -> BYTES_PER_MEMBER + HeapSize.of(id))
-                            .sum()
-                    + instances.stream()
-                            .mapToLong(name -> BYTES_PER_MEMBER + HeapSize.of(name))
-                            .sum()
-                    + stops.keySet().stream()
-                            .mapToLong(task -> BYTES_PER_TASK + HeapSize.of(task))
-                            .sum();
-        }
     }
 
     /** Records that a member joined or left. */
@@ -127,7 +108,6 @@ final class RebalanceLog {
             newest.members.add(member.id());
             newest.instances.add(member.instance());
         }
-        updateBytes();
     }
 
     private static boolean isOver(Entry entry, Duration time, Instant now) {
@@ -172,7 +152,6 @@ final class RebalanceLog {
                 newest.stops.put(task, stop);
             }
         }
-        updateBytes();
     }
 
     /** Returns whether a task waits for its next member. */
@@ -205,9 +184,7 @@ final class RebalanceLog {
      */
     void forgetWaiting(Instant before) {
         for (Entry each : newestFirst) {
-            if (each.changed.isBefore(before) && each.stops.values().removeIf(Stop::isWaiting)) {
-                updateBytes();
-            }
+            if (each.changed.isBefore(before) && each.stops.values().removeIf(Stop::isWaiting)) {}
         }
     }
 
@@ -219,7 +196,6 @@ final class RebalanceLog {
                     .removeIf(stop ->
                             stop.getValue().isWaiting() && !subtopologies.contains(Tasks.subtopology(stop.getKey())));
         }
-        updateBytes();
     }
 
     /**
@@ -248,14 +224,5 @@ final class RebalanceLog {
 
     List<Rebalance> newestFirst() {
         return newestFirst.stream().map(Entry::view).toList();
-    }
-
-    private void updateBytes() {
-        bytes = newestFirst.stream().mapToLong(Entry::bytes).sum();
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return bytes;
     }
 }

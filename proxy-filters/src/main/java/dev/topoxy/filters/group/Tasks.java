@@ -1,13 +1,9 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.limit.HeapSize;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +23,6 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
      * would be repeated in the id of each task.
      */
     private static final int MAX_ID_CHARS = 20;
-
-    private static final int BYTES = 100;
-    private static final int BYTES_PER_REFERENCE = 8;
 
     /** Sorts the ids of subtopologies, which are numbers, by their value. */
     private static final Comparator<String> BY_NUMBER =
@@ -55,74 +48,33 @@ public record Tasks(List<String> active, List<String> standby, List<String> warm
         return id.substring(id.lastIndexOf('_') + 1);
     }
 
-    /** Returns the tasks that the broker assigns in a response. */
-    static Tasks assigned(StreamsGroupHeartbeatResponseData response) {
-        return new Tasks(
-                ids(response.activeTasks()).toList(),
-                ids(response.standbyTasks()).toList(),
-                ids(response.warmupTasks()).toList());
+    /**
+     * Returns the tasks in the lists of a message, which may be null.
+     *
+     * @param partitions returns the subtopology of an element with its partitions
+     */
+    static <T> Tasks of(
+            @Nullable List<T> active,
+            @Nullable List<T> standby,
+            @Nullable List<T> warmup,
+            Function<T, Map.Entry<String, List<Integer>>> partitions) {
+        return new Tasks(ids(active, partitions), ids(standby, partitions), ids(warmup, partitions));
     }
 
-    /** Returns the tasks that a member reports in a request. */
-    static Tasks owned(StreamsGroupHeartbeatRequestData request) {
-        return new Tasks(
-                owned(request.activeTasks()).toList(),
-                owned(request.standbyTasks()).toList(),
-                owned(request.warmupTasks()).toList());
-    }
-
-    /** Returns the tasks of a member in the broker's description of its group. */
-    static Tasks described(StreamsGroupDescribeResponseData.Assignment assignment) {
-        return new Tasks(
-                described(assignment.activeTasks()),
-                described(assignment.standbyTasks()),
-                described(assignment.warmupTasks()));
-    }
-
-    private static List<String> described(List<StreamsGroupDescribeResponseData.TaskIds> tasks) {
-        return ids(
-                        tasks,
-                        StreamsGroupDescribeResponseData.TaskIds::subtopologyId,
-                        StreamsGroupDescribeResponseData.TaskIds::partitions)
-                .toList();
-    }
-
-    private static Stream<String> ids(@Nullable List<StreamsGroupHeartbeatResponseData.TaskIds> tasks) {
-        return ids(
-                tasks,
-                StreamsGroupHeartbeatResponseData.TaskIds::subtopologyId,
-                StreamsGroupHeartbeatResponseData.TaskIds::partitions);
-    }
-
-    /** Returns the ids of tasks in a request. */
-    static Stream<String> owned(@Nullable List<StreamsGroupHeartbeatRequestData.TaskIds> tasks) {
-        return ids(
-                tasks,
-                StreamsGroupHeartbeatRequestData.TaskIds::subtopologyId,
-                StreamsGroupHeartbeatRequestData.TaskIds::partitions);
-    }
-
-    private static <T> Stream<String> ids(
-            @Nullable List<T> tasks, Function<T, String> subtopology, Function<T, List<Integer>> partitions) {
+    private static <T> List<String> ids(
+            @Nullable List<T> tasks, Function<T, Map.Entry<String, List<Integer>>> partitions) {
         return tasks == null
-                ? Stream.empty()
+                ? List.of()
                 : tasks.stream()
-                        .filter(each -> subtopology.apply(each).length() <= MAX_ID_CHARS)
+                        .map(partitions)
+                        .filter(each -> each.getKey().length() <= MAX_ID_CHARS)
                         .limit(MAX_TASKS)
-                        .sorted(Comparator.comparing(subtopology, BY_NUMBER))
-                        .flatMap(each -> partitions.apply(each).stream()
+                        .sorted(Map.Entry.comparingByKey(BY_NUMBER))
+                        .flatMap(each -> each.getValue().stream()
                                 .limit(MAX_TASKS)
                                 .sorted()
-                                .map(partition -> subtopology.apply(each) + "_" + partition))
-                        .limit(MAX_TASKS);
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return BYTES
-                + Stream.of(active, standby, warmup)
-                        .flatMap(List::stream)
-                        .mapToLong(id -> BYTES_PER_REFERENCE + HeapSize.of(id))
-                        .sum();
+                                .map(partition -> each.getKey() + "_" + partition))
+                        .limit(MAX_TASKS)
+                        .toList();
     }
 }

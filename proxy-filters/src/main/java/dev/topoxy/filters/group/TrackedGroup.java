@@ -1,6 +1,5 @@
 package dev.topoxy.filters.group;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,17 +9,20 @@ import java.util.OptionalLong;
 /** The state of one group. Thread-safe. */
 final class TrackedGroup {
 
-    /** The heap size of this object and the objects that it always refers to. */
-    private static final int BYTES = 400;
+    private static final int MAX_REASON_CHARS = 500;
 
     private final long firstSeen;
     private final GroupMembers members = new GroupMembers();
-    private final PushRequests pushes = new PushRequests();
     private volatile long lastSeen;
     private volatile boolean canPush;
-    private volatile int descriptionBytes;
     private volatile Optional<TopologyVersion> topology = Optional.empty();
     private volatile Optional<PartialTopology> partialTopology = Optional.empty();
+
+    /** The time of the last request for the description that no push has followed. */
+    private volatile OptionalLong requestedAt = OptionalLong.empty();
+
+    /** The reason why the last push was rejected. */
+    private volatile Optional<String> rejection = Optional.empty();
 
     private boolean describing;
     private boolean failedToDescribe;
@@ -29,18 +31,6 @@ final class TrackedGroup {
     TrackedGroup(long now) {
         firstSeen = now;
         lastSeen = now;
-    }
-
-    /**
-     * Returns the heap size of this group and its id, in bytes. The id counts twice, because the topology may hold
-     * another copy.
-     */
-    long bytes(String groupId) {
-        return BYTES
-                + 2 * HeapSize.of(groupId)
-                + members.bytes()
-                + pushes.rejection().map(HeapSize::of).orElse(0L)
-                + partialTopology.map(PartialTopology::bytes).orElse(0L);
     }
 
     void seen(long now) {
@@ -63,7 +53,7 @@ final class TrackedGroup {
             // Another version of the application is running, possibly with another release of Kafka Streams.
             canPush = false;
             partialTopology = Optional.empty();
-            pushes.clearResult();
+            pushed(Optional.empty());
         }
         topology = Optional.of(current);
     }
@@ -82,8 +72,17 @@ final class TrackedGroup {
         nextDescribeAt = notBefore;
     }
 
-    PushRequests pushes() {
-        return pushes;
+    void pushRequested(long now) {
+        requestedAt = OptionalLong.of(now);
+    }
+
+    void pushed(Optional<String> reason) {
+        requestedAt = OptionalLong.empty();
+        rejection = reason.map(text -> text.substring(0, Math.min(text.length(), MAX_REASON_CHARS)));
+    }
+
+    boolean isPushOutstanding() {
+        return requestedAt.isPresent() || rejection.isPresent();
     }
 
     GroupMembers members() {
@@ -95,20 +94,12 @@ final class TrackedGroup {
         canPush = true;
     }
 
-    void setDescriptionBytes(int bytes) {
-        descriptionBytes = bytes;
-    }
-
-    int descriptionBytes() {
-        return descriptionBytes;
-    }
-
     void learn(PartialTopology joined) {
         partialTopology = Optional.of(joined);
     }
 
     GroupView view(String groupId, long now, Instant time) {
-        OptionalLong requestedAt = pushes.requestedAt();
+        OptionalLong requestedAt = this.requestedAt;
         return new GroupView(
                 groupId,
                 topology,
@@ -119,7 +110,7 @@ final class TrackedGroup {
                 requestedAt.isPresent()
                         ? Optional.of(Duration.ofNanos(now - requestedAt.getAsLong()))
                         : Optional.empty(),
-                pushes.rejection(),
+                rejection,
                 partialTopology);
     }
 }

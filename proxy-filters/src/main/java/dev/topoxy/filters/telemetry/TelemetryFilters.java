@@ -2,12 +2,12 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.group.HeartbeatListener;
 import dev.topoxy.filters.support.HttpSender;
 import java.time.Duration;
 import java.util.List;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
 public final class TelemetryFilters implements AutoCloseable {
@@ -16,7 +16,6 @@ public final class TelemetryFilters implements AutoCloseable {
     private static final Duration LINGER = Duration.ofMillis(500);
 
     private final Telemetry telemetry;
-    private final Duration interval;
     private final HeapShare groupsShare;
     private final VerifiedClients clients;
 
@@ -33,8 +32,7 @@ public final class TelemetryFilters implements AutoCloseable {
             HeapShare groupsShare,
             TelemetryListener listener) {
         this.groupsShare = groupsShare;
-        this.interval = settings.interval();
-        this.clients = new VerifiedClients(interval, groupsShare, System::nanoTime);
+        this.clients = new VerifiedClients(settings.interval(), groupsShare, System::nanoTime);
         this.telemetry = new Telemetry(
                 new Subscription(settings),
                 new MetricsCollector(
@@ -47,36 +45,22 @@ public final class TelemetryFilters implements AutoCloseable {
                 System::nanoTime);
     }
 
-    /**
-     * Returns the factory for the filters of all connections. Members of streams groups can only report if either
-     * {@link #heartbeatListener} or {@link #streamsHeartbeatFactory} is used as well.
-     */
-    public Feature factory(KnownMembers members) {
+    /** Returns the feature that collects the metrics, and observes heartbeats to learn who may report them. */
+    public Feature feature(KnownMembers members) {
         ReportAuthorizer authorizer = new ReportAuthorizer(clients, members, groupsShare, telemetry.nanoTime());
-        return connection -> List.of(
-                new SubscriptionFilter(connection, telemetry.subscription()),
-                new PushTelemetryFilter(connection, telemetry, authorizer),
-                sampler(ApiKeys.HEARTBEAT, connection),
-                sampler(ApiKeys.CONSUMER_GROUP_HEARTBEAT, connection),
-                sampler(ApiKeys.SHARE_GROUP_HEARTBEAT, connection));
-    }
+        return new Feature() {
+            @Override
+            public List<Filter<?, ?>> filters(ClientConnection connection) {
+                return List.of(
+                        new SubscriptionFilter(connection, telemetry.subscription()),
+                        new PushTelemetryFilter(connection, telemetry, authorizer));
+            }
 
-    /** Returns the listener for heartbeats that another filter handles. */
-    public HeartbeatListener heartbeatListener() {
-        return (request, response, call) -> {
-            if (TelemetryFilter.reportsToProxy(call.connection())) {
-                boolean unused = clients.tryVerify(request, response, call.context());
+            @Override
+            public List<Observer> observers(ClientConnection connection) {
+                return clients.observers(connection);
             }
         };
-    }
-
-    /** Returns the factory for a filter that reads the heartbeats of streams groups, if no other one handles them. */
-    public Feature streamsHeartbeatFactory() {
-        return connection -> List.of(sampler(ApiKeys.STREAMS_GROUP_HEARTBEAT, connection));
-    }
-
-    private HeartbeatSampler sampler(ApiKeys api, ClientConnection connection) {
-        return new HeartbeatSampler(api, connection, clients, interval, telemetry.nanoTime());
     }
 
     /** Returns the metrics that the clients have reported. */

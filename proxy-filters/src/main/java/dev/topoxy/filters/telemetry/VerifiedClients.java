@@ -1,25 +1,21 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.HeartbeatSampler;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.StreamsObserver;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import dev.topoxy.filters.topology.Digest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
@@ -37,60 +33,44 @@ public final class VerifiedClients {
     /** Heartbeats are sampled, shared and needed only once per interval. */
     private static final int INTERVALS_TO_EXPIRY = 3;
 
-    private static final int BYTES_PER_FINGERPRINT = 24;
-
+    private final Duration interval;
+    private final LongSupplier nanoTime;
     private final BoundedMap<Long, Boolean> here;
     private final BoundedMap<Long, Boolean> elsewhere;
 
     VerifiedClients(Duration interval, HeapShare share, LongSupplier nanoTime) {
+        this.interval = interval;
+        this.nanoTime = nanoTime;
         Duration expiry = MAX_SILENCE.plus(interval.multipliedBy(INTERVALS_TO_EXPIRY));
-        here = new BoundedMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
-        elsewhere = new BoundedMap<>(share, (fingerprint, value) -> BYTES_PER_FINGERPRINT, expiry, nanoTime);
+        here = new BoundedMap<>(share, expiry, nanoTime);
+        elsewhere = new BoundedMap<>(share, expiry, nanoTime);
     }
 
-    /**
-     * Adds the sender of a heartbeat. For a stream thread, also adds the admin client that reports for its process.
-     * Returns false if the response does not show that the sender is a member.
-     */
-    boolean tryVerify(ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
-        Optional<Sender> accepted = acceptedMember(request, response);
-        accepted.ifPresent(member -> {
-            String user = client.principal().getName();
-            add(here, fingerprint(member, user, client.clientId()));
-            ProcessMetrics.adminClientId(client.clientId())
-                    .ifPresent(admin -> add(here, fingerprint(new Sender(member.groupId(), ""), user, admin)));
-        });
-        return accepted.isPresent();
+    /** Returns the observers that learn from the heartbeats on a connection, in all group protocols. */
+    List<Observer> observers(ClientConnection connection) {
+        BooleanSupplier reports = () -> TelemetryFilter.reportsToProxy(connection);
+        List<Observer> observers = new ArrayList<>();
+        observers.add(new StreamsObserver(connection.id(), event -> {
+            if (reports.getAsBoolean()) {
+                record(event);
+            }
+        }));
+        for (ApiKeys api : HeartbeatSampler.APIS) {
+            observers.add(new HeartbeatSampler(api, connection.id(), reports, interval, nanoTime, this::record));
+        }
+        return observers;
     }
 
-    private static Optional<Sender> acceptedMember(ApiMessage request, ApiMessage response) {
-        if (request instanceof HeartbeatRequestData sent && response instanceof HeartbeatResponseData result) {
-            // Coordinators check the member before they report a rebalance.
-            Errors error = Errors.forCode(result.errorCode());
-            boolean isMember = error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS;
-            return memberIf(isMember, sent.groupId(), sent.memberId());
+    /** Adds a member that was accepted. For a stream thread, also adds the admin client that reports for its process. */
+    void record(MemberEvent event) {
+        if (event instanceof MemberEvent.Accepted && !event.origin().memberId().isEmpty()) {
+            String groupId = event.origin().groupId();
+            String user = event.origin().client().principal().getName();
+            String clientId = event.origin().client().clientId();
+            add(here, fingerprint(new Sender(groupId, event.origin().memberId()), user, clientId));
+            ProcessMetrics.adminClientId(clientId)
+                    .ifPresent(admin -> add(here, fingerprint(new Sender(groupId, ""), user, admin)));
         }
-        if (request instanceof ConsumerGroupHeartbeatRequestData sent
-                && response instanceof ConsumerGroupHeartbeatResponseData result) {
-            return memberIf(staysMember(sent.memberEpoch(), result.errorCode()), sent.groupId(), sent.memberId());
-        }
-        if (request instanceof StreamsGroupHeartbeatRequestData sent
-                && response instanceof StreamsGroupHeartbeatResponseData result) {
-            return memberIf(staysMember(sent.memberEpoch(), result.errorCode()), sent.groupId(), sent.memberId());
-        }
-        if (request instanceof ShareGroupHeartbeatRequestData sent
-                && response instanceof ShareGroupHeartbeatResponseData result) {
-            return memberIf(staysMember(sent.memberEpoch(), result.errorCode()), sent.groupId(), sent.memberId());
-        }
-        return Optional.empty();
-    }
-
-    private static boolean staysMember(int memberEpoch, short errorCode) {
-        return memberEpoch >= 0 && errorCode == Errors.NONE.code();
-    }
-
-    private static Optional<Sender> memberIf(boolean isAccepted, String groupId, String memberId) {
-        return isAccepted && !memberId.isEmpty() ? Optional.of(new Sender(groupId, memberId)) : Optional.empty();
     }
 
     /** Returns whether the client is the member or process that its report names. */
@@ -101,7 +81,7 @@ public final class VerifiedClients {
 
     /** Returns the fingerprints of the clients that this proxy has verified. */
     public List<Long> fingerprints() {
-        return here.entries().stream().map(Map.Entry::getKey).toList();
+        return here.keys();
     }
 
     /** Adds one of the {@link #fingerprints} of another proxy. */
@@ -110,7 +90,9 @@ public final class VerifiedClients {
     }
 
     private static void add(BoundedMap<Long, Boolean> clients, long fingerprint) {
-        Boolean unused = clients.compute(fingerprint, known -> true);
+        if (clients.use(fingerprint) == null) {
+            clients.put(fingerprint, true);
+        }
     }
 
     private static long fingerprint(Sender sender, String user, String clientId) {

@@ -9,6 +9,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -52,7 +53,8 @@ class ApplicationsTest {
     }
 
     private void join(String member) {
-        groups.heartbeat(
+        Heartbeats.observe(
+                groups,
                 new StreamsGroupHeartbeatRequestData()
                         .setGroupId(SHOP)
                         .setMemberId(member)
@@ -66,15 +68,14 @@ class ApplicationsTest {
                         ApiKeys.STREAMS_GROUP_HEARTBEAT.id,
                         0,
                         "shop-0-StreamThread-1-consumer",
-                        1),
-                false);
+                        1));
     }
 
     /** This proxy only knows from another one that the members have left. */
     @Test
     void every_application_that_counts_is_shown() {
         join("a");
-        groups.left(SHOP, "a");
+        Heartbeats.leave(groups, SHOP, "a");
         Applications applications = applications(registry());
         try (HeapReservation memory = new HeapReservation(share)) {
             assertThat(applications.list(memory))

@@ -83,7 +83,7 @@ class ChangeReviewTest extends DeploymentFixture {
         describe(WITH_RETURNS, "first");
 
         StreamsGroupHeartbeatResponseData outdated = beat("second");
-        assertThat(outdated.memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(outdated.memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
         assertThat(outdated.topologyDescriptionRequired()).isTrue();
         describe(AppVersion.of("totals", "refunds"), "second");
 
@@ -155,7 +155,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
         sendAsOldClient(WITH_REFUNDS.join("new"));
         leave("old");
-        assertThat(sendAsOldClient(AppVersion.heartbeat("new", HeartbeatResult.WAITING_EPOCH))
+        assertThat(sendAsOldClient(AppVersion.heartbeat("new", WaitingResponses.WAITING_EPOCH))
                         .memberEpoch())
                 .isEqualTo(SimulatedCoordinator.EPOCH);
     }
@@ -206,7 +206,7 @@ class ChangeReviewTest extends DeploymentFixture {
         allow(TopologyChanges.ALLOW);
         sendAsOldClient(WITH_RETURNS.join("new"));
         leave("old");
-        assertThat(sendAsOldClient(AppVersion.heartbeat("new", HeartbeatResult.WAITING_EPOCH))
+        assertThat(sendAsOldClient(AppVersion.heartbeat("new", WaitingResponses.WAITING_EPOCH))
                         .memberEpoch())
                 .isEqualTo(SimulatedCoordinator.EPOCH);
     }
@@ -228,7 +228,7 @@ class ChangeReviewTest extends DeploymentFixture {
         coordinator.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
 
         join(WITH_RETURNS, "new");
-        assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
         leave("old");
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
     }

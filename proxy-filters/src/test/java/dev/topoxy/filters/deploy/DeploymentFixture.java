@@ -2,13 +2,12 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.testkit.TestServices;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +29,7 @@ abstract class DeploymentFixture {
     static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     final SimulatedCoordinator coordinator = new SimulatedCoordinator();
-    final HeapShare heap = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+    final HeapShare heap = HeapShare.ofBytes(2_500_000);
     TopologyDescriptionService store;
     RollingDeployments deployments;
     ScriptedConnection connection;
@@ -44,7 +43,7 @@ abstract class DeploymentFixture {
 
     /** Starts the proxy with this setting. */
     final void allow(TopologyChanges changes) {
-        TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
+        TestFilters filters = new TestFilters(
                 store,
                 TopologyDescriptionSettings.memory(),
                 settings(changes, Optional.empty()),
@@ -52,7 +51,7 @@ abstract class DeploymentFixture {
                 heap,
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));
-        deployments = filters.deployments();
+        deployments = filters.deployments;
         connection = new ScriptedConnection(coordinator.broker, filters);
     }
 
@@ -92,7 +91,7 @@ abstract class DeploymentFixture {
 
     /** Sends a heartbeat with the epoch of an active or a waiting member. */
     StreamsGroupHeartbeatResponseData beat(String member) {
-        int epoch = coordinator.members.contains(member) ? SimulatedCoordinator.EPOCH : HeartbeatResult.WAITING_EPOCH;
+        int epoch = coordinator.members.contains(member) ? SimulatedCoordinator.EPOCH : WaitingResponses.WAITING_EPOCH;
         return send(AppVersion.heartbeat(member, epoch));
     }
 

@@ -62,11 +62,10 @@ class DeploymentLimitsTest extends DeploymentFixture {
         join(WITH_RETURNS, "new");
         leave("old");
 
-        assertThat(heap.tryAcquire(heap.capacity())).isTrue();
-        assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
-        heap.release(heap.capacity());
+        connection.heapPerRequest(0);
+        assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
+        connection.heapPerRequest(Long.MAX_VALUE);
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
-        assertThat(heap.used()).isZero();
     }
 
     @Test
@@ -82,6 +81,7 @@ class DeploymentLimitsTest extends DeploymentFixture {
     void topics_are_compared_if_the_descriptions_need_too_much_memory() {
         join(OLD, "old");
         send(WITH_RETURNS.join("new"));
+        connection.heapPerRequest(2_000_000);
         StreamsGroupTopologyDescriptionUpdateResponseData response = connection
                 .<StreamsGroupTopologyDescriptionUpdateResponseData>send(
                         WITH_RETURNS.withMoreStores(5_000).description("new"), 0)
@@ -91,7 +91,6 @@ class DeploymentLimitsTest extends DeploymentFixture {
         leave("old");
         now += Duration.ofSeconds(20).toNanos();
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
-        assertThat(heap.used()).isZero();
     }
 
     @Test

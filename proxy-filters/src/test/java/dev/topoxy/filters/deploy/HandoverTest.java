@@ -81,10 +81,10 @@ class HandoverTest extends DeploymentFixture {
         leave("old");
         coordinator.offsets.clear();
         coordinator.commitError = Errors.COORDINATOR_LOAD_IN_PROGRESS;
-        assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
 
         coordinator.commitError = Errors.NONE;
-        assertThat(send(AppVersion.heartbeat("new", HeartbeatResult.WAITING_EPOCH))
+        assertThat(send(AppVersion.heartbeat("new", WaitingResponses.WAITING_EPOCH))
                         .memberEpoch())
                 .isEqualTo(SimulatedCoordinator.EPOCH);
         assertThat(coordinator.offsets).isEqualTo(Map.of(0, 10L, 1, 20L));

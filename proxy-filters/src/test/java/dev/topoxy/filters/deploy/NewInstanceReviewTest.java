@@ -130,7 +130,7 @@ class NewInstanceReviewTest extends DeploymentFixture {
         send(OLD.join("silent"));
 
         for (int i = 0; i < 3; i++) {
-            assertThat(beat("silent").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+            assertThat(beat("silent").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
         }
         assertThat(beat("silent").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
     }

@@ -46,7 +46,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
         join(WITH_RETURNS, "new");
         StreamsGroupHeartbeatResponseData waiting = beat("new");
-        assertThat(waiting.memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(waiting.memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
         assertThat(waiting.activeTasks()).isEmpty();
         assertThat(waiting.status())
                 .singleElement()
@@ -54,7 +54,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
                         .contains("when the last of them has stopped", "It waits until 1970-01-01T00:30"));
 
         leave("old1");
-        assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
         assertThat(deployments.find(AppVersion.APPLICATION)).hasValueSatisfying(deployment -> {
             assertThat(deployment.state()).isEqualTo(State.WAITING);
             assertThat(deployment.allowed()).contains(true);
@@ -94,7 +94,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
         join(WITH_RETURNS, "new");
         long start = now;
         while (now - start < TIMEOUT.toNanos()) {
-            assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+            assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
             now += Duration.ofSeconds(30).toNanos();
         }
 
@@ -190,7 +190,7 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
         allow(TopologyChanges.ALLOW_SAFE);
         assertThat(beat("new").errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
-        assertThat(join(WITH_RETURNS, "new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(join(WITH_RETURNS, "new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
     }
 
     @Test
@@ -242,6 +242,6 @@ class RollingDeploymentsTest extends DeploymentFixture {
 
         start(OLD, "old2");
         leave("old1");
-        assertThat(beat("new").memberEpoch()).isEqualTo(HeartbeatResult.WAITING_EPOCH);
+        assertThat(beat("new").memberEpoch()).isEqualTo(WaitingResponses.WAITING_EPOCH);
     }
 }

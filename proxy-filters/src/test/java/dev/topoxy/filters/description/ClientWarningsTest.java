@@ -9,6 +9,7 @@ import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +29,7 @@ class ClientWarningsTest {
             StubBroker broker = StubBroker.kafka43();
             StreamsGroup group = new StreamsGroup("g\n1").on(broker);
             ScriptedConnection connection = new ScriptedConnection(
-                    broker,
-                    new TopologyDescriptionFilters(new ScriptedService(), TopologyDescriptionSettings.memory()));
+                    broker, new TestFilters(new ScriptedService(), TopologyDescriptionSettings.memory()));
             connection.clientId("evil\rclient");
             // Other tests in this JVM may have reached the limit of log messages per interval.
             Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> {
@@ -43,7 +43,7 @@ class ClientWarningsTest {
         }
         assertThat(lines.list).hasSizeBetween(1, 50);
         assertThat(lines.list.get(0).getFormattedMessage())
-                .contains("'g\\n1'", "'no\\nmember'", "'evil\\rclient'", "User:ANONYMOUS", "c1")
+                .contains("'g\\n1'", "'no\\nmember'", "'evil\\rclient'", "User:ANONYMOUS", "Connection c")
                 .doesNotContain("\n", "\r");
     }
 }

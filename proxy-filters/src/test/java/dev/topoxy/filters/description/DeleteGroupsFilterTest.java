@@ -7,6 +7,7 @@ import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +26,7 @@ class DeleteGroupsFilterTest {
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("gone").on(broker);
     private final ScriptedService service = new ScriptedService();
-    private final TopologyDescriptionFilters filters =
-            new TopologyDescriptionFilters(service, TopologyDescriptionSettings.memory());
+    private final TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory());
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     @BeforeEach

@@ -45,7 +45,7 @@ class DeletedGroupsTest {
     private final ScriptedService service = new ScriptedService();
     private final AtomicLong now = new AtomicLong();
     private final HeapShare heap = new HeapShare(HeapOwner.GROUPS, 1_000);
-    private final TopologyDescriptionFilters filters = TestFilters.create(
+    private final TestFilters filters = new TestFilters(
             new DeletedGroupsService(service, heap, now::get), TopologyDescriptionSettings.memory(), now::get);
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 

@@ -3,10 +3,7 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
@@ -14,13 +11,13 @@ import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.DescriptionCodec;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -39,8 +36,8 @@ class DescribeFilterTest {
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
-    private final ScriptedConnection connection = new ScriptedConnection(
-            broker, new TopologyDescriptionFilters(service, TopologyDescriptionSettings.memory()));
+    private final ScriptedConnection connection =
+            new ScriptedConnection(broker, new TestFilters(service, TopologyDescriptionSettings.memory()));
     private final StreamsGroupTopologyDescription description =
             DescriptionCodec.decode(group.push("m1").topologyDescription());
 
@@ -154,70 +151,14 @@ class DescribeFilterTest {
                 .allSatisfy(each -> assertThat(each.topologyDescriptionStatus()).isEqualTo((byte) 3));
     }
 
-    private ScriptedConnection connectionWith(HeapShare responses, int maxBytes) {
-        TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
-                service,
-                TestFilters.settings(maxBytes),
-                TopologyChangeSettings.OFF,
-                TopologyListener.NONE,
-                responses,
-                System::nanoTime,
-                InstantSource.system());
-        return new ScriptedConnection(broker, filters);
-    }
-
-    @Test
-    void a_small_description_is_returned_again_while_large_ones_use_the_memory() {
-        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
-        ScriptedConnection client = connectionWith(share, TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
-        client.send(group.join("m1"), 1).join();
-        service.stored.put(group.topology(), description);
-        StreamsGroupDescribeRequestData request = request(List.of("g1"));
-        client.send(request, 1).join();
-        assertThat(share.tryAcquire(4_900_000)).isTrue();
-
-        CompletableFuture<StreamsGroupDescribeResponseData> again = client.send(request, 1);
-        assertThat(again).isCompleted();
-        assertThat(again.join().groups().get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
-    }
-
-    @Test
-    void a_large_description_that_has_replaced_a_small_one_waits_for_memory() {
-        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
-        ScriptedConnection client = connectionWith(share, TopologyDescriptionSettings.DEFAULT_MAX_BYTES);
-        client.send(group.join("m1"), 1).join();
-        client.send(group.push("m1"), 0).join();
-        client.send(request(List.of("g1")), 1).join();
-        var large = group.push("m1");
-        large.topologyDescription().subtopologies().get(0).setSubtopologyId("x".repeat(30_000));
-        client.send(large, 0).join();
-        assertThat(share.tryAcquire(4_990_000)).isTrue();
-
-        CompletableFuture<StreamsGroupDescribeResponseData> response = client.send(request(List.of("g1")), 1);
-        assertThat(response).isNotDone();
-        share.release(4_990_000);
-        assertThat(response.join().groups().get(0).topologyDescription()).isNotNull();
-    }
-
-    @Test
-    void a_description_of_unknown_size_is_returned_while_the_response_of_the_broker_uses_memory() {
-        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
-        assertThat(share.tryAcquire(share.capacity() / 4)).isTrue();
-        service.stored.put(group.topology(), description);
-        StreamsGroupDescribeResponseData response = connectionWith(share, 10_000_000)
-                .<StreamsGroupDescribeResponseData>send(request(List.of("g1")), 1)
-                .join();
-        assertThat(response.groups().get(0).topologyDescriptionStatus()).isEqualTo((byte) 3);
-    }
-
     @Test
     void descriptions_that_exceed_the_memory_get_a_retriable_error() {
-        HeapShare share = new HeapShare(HeapOwner.RESPONSES, 5_000_000);
+        connection.heapPerRequest(2_500_000);
         int maxBytes = TopologyDescriptionSettings.DEFAULT_MAX_BYTES;
-        ScriptedConnection client = connectionWith(share, maxBytes);
         StreamsGroupTopologyDescription large = largeDescription(maxBytes - 10_000);
+        AtomicInteger loads = new AtomicInteger();
         service.get = topology -> {
-            assertThat(share.used()).isLessThanOrEqualTo(share.capacity());
+            loads.incrementAndGet();
             return CompletableFuture.completedFuture(Optional.of(large));
         };
         Set<String> left = new LinkedHashSet<>();
@@ -225,7 +166,8 @@ class DescribeFilterTest {
         int requests = 0;
         while (!left.isEmpty()) {
             int before = left.size();
-            for (DescribedGroup each : client.<StreamsGroupDescribeResponseData>send(request(List.copyOf(left)), 1)
+            for (DescribedGroup each : connection
+                    .<StreamsGroupDescribeResponseData>send(request(List.copyOf(left)), 1)
                     .join()
                     .groups()) {
                 if (each.errorCode() == 0) {
@@ -236,10 +178,10 @@ class DescribeFilterTest {
                 }
             }
             assertThat(left).hasSizeLessThan(before);
-            assertThat(share.used()).isZero();
             requests++;
         }
         assertThat(requests).isBetween(2, 5);
+        assertThat(loads.get()).as("one load per response is in vain").isLessThan(20 + requests);
     }
 
     @Test

@@ -56,16 +56,6 @@ class DescriptionUpdateFilterTest {
     }
 
     @Test
-    void the_size_of_a_stored_description_is_known_for_later_loads() {
-        TopologyDescriptionFilters filters = TestFilters.create(service, TopologyDescriptionSettings.memory(), () -> 0);
-        connection = new ScriptedConnection(broker, filters);
-        heartbeat(group.join("m1"));
-        assertResponse(group.push("m1"), Errors.NONE, null);
-        assertThat(filters.groups().descriptionBytes("g1"))
-                .isEqualTo(DescriptionCodec.bytes(group.push("m1").topologyDescription()));
-    }
-
-    @Test
     void permissions_are_requested_in_the_only_version_that_supports_streams_groups() {
         assertResponse(group.push("m1"), Errors.NONE, null);
         StubBroker.Received check = broker.received(ApiKeys.DESCRIBE_GROUPS).get(0);
@@ -385,7 +375,7 @@ class DescriptionUpdateFilterTest {
     }
 
     private ScriptedConnection connection(int maxBytes) {
-        return new ScriptedConnection(broker, new TopologyDescriptionFilters(service, TestFilters.settings(maxBytes)));
+        return new ScriptedConnection(broker, new TestFilters(service, TestFilters.settings(maxBytes)));
     }
 
     private void assertResponse(

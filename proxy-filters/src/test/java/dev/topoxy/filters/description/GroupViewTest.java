@@ -53,12 +53,12 @@ class GroupViewTest {
     private final StreamsGroup group = new StreamsGroup("g1").on(broker);
     private final ScriptedService service = new ScriptedService();
 
-    private final TopologyDescriptionFilters filters = new TopologyDescriptionFilters(
+    private final TestFilters filters = new TestFilters(
             service,
             TestFilters.settings(MAX_BYTES),
             TopologyChangeSettings.OFF,
             listener,
-            HeapShare.of(HeapOwner.RESPONSES),
+            HeapShare.unlimited(),
             () -> now,
             () -> Instant.ofEpochSecond(0, now));
     private final GroupRegistry registry = filters.groups();

@@ -36,8 +36,7 @@ class HeartbeatFilterTest {
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final ScriptedService service = new ScriptedService();
-    private final TopologyDescriptionFilters filters =
-            new TopologyDescriptionFilters(service, TopologyDescriptionSettings.memory());
+    private final TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory());
     private long now;
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
@@ -187,7 +186,7 @@ class HeartbeatFilterTest {
         send(group.heartbeat("m2"), 0);
         assertThat(service.seen).containsExactly("orders");
 
-        filters.groups().markTooLarge(group.topology());
+        filters.descriptions.pushRequests().markTooLarge(group.topology());
         send(group.heartbeat("m1"), 1);
         assertThat(service.seen).containsExactly("orders", "orders");
     }
@@ -233,8 +232,7 @@ class HeartbeatFilterTest {
         StubBroker withoutDescribe = new StubBroker();
         group.on(withoutDescribe);
         withoutDescribe.supports(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 0);
-        TopologyDescriptionFilters filters =
-                TestFilters.create(service, TopologyDescriptionSettings.memory(), () -> now);
+        TestFilters filters = new TestFilters(service, TopologyDescriptionSettings.memory(), () -> now);
         StreamsGroupHeartbeatResponseData response = new ScriptedConnection(withoutDescribe, filters)
                 .<StreamsGroupHeartbeatResponseData>send(group.heartbeat("m1"), 1)
                 .join();

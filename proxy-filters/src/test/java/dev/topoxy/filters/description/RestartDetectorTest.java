@@ -3,15 +3,13 @@ package dev.topoxy.filters.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.nio.file.Path;
@@ -50,14 +48,14 @@ class RestartDetectorTest {
 
     private final StubBroker broker = StubBroker.kafka43();
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
-    private final List<TopologyDescriptionFilters> opened = new ArrayList<>();
+    private final List<TestFilters> opened = new ArrayList<>();
 
     private int maxBytes;
 
     @TempDir
     Path temporary;
 
-    private TopologyDescriptionFilters filters = open("memory", Map.of(), RefreshMode.ON_RESTART);
+    private TestFilters filters = open("memory", Map.of(), RefreshMode.ON_RESTART);
     private ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     @BeforeEach
@@ -67,14 +65,12 @@ class RestartDetectorTest {
 
     @AfterEach
     void close() {
-        opened.forEach(TopologyDescriptionFilters::close);
+        opened.forEach(TestFilters::close);
     }
 
-    private TopologyDescriptionFilters open(String plugin, Map<String, String> config, RefreshMode refresh) {
+    private TestFilters open(String plugin, Map<String, String> config, RefreshMode refresh) {
         try {
-            TopologyDescriptionFilters created = TopologyDescriptionFilters.create(
-                    "c",
-                    "",
+            TestFilters created = TestFilters.open(
                     new TopologyDescriptionSettings(
                             plugin,
                             Optional.empty(),
@@ -86,12 +82,7 @@ class RestartDetectorTest {
                             100,
                             refresh,
                             DescribeTopics.GROUP),
-                    TopologyChangeSettings.OFF,
-                    Optional.empty(),
-                    PluginListener.NONE,
-                    TopologyListener.NONE,
-                    HeapShare.unlimited(),
-                    HeapShare.unlimited());
+                    Optional.empty());
             opened.add(created);
             return created;
         } catch (PluginLoadException e) {
@@ -264,7 +255,8 @@ class RestartDetectorTest {
             assertThat(pushAndGetError(member, "x".repeat(1_000)))
                     .isEqualTo(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED);
         }
-        assertThat(filters.groups().isRepetitionDue("orders")).isFalse();
+        assertThat(filters.descriptions.pushRequests().isRepetitionDue("orders"))
+                .isFalse();
         assertThat(pushRequested(group.heartbeat("m2"))).isFalse();
     }
 
@@ -274,7 +266,8 @@ class RestartDetectorTest {
         push("m1", "before");
         group.describeError = Errors.TOPIC_AUTHORIZATION_FAILED;
         assertThat(pushRequested(group.join("m2"))).isTrue();
-        assertThat(filters.groups().isRepetitionDue("orders")).isFalse();
+        assertThat(filters.descriptions.pushRequests().isRepetitionDue("orders"))
+                .isFalse();
     }
 
     @Test

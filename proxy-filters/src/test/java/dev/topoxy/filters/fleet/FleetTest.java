@@ -7,6 +7,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -45,7 +46,8 @@ class FleetTest {
 
         /** Sends a heartbeat through this proxy, to which the broker responds with these tasks of subtopology 0. */
         private void heartbeat(String member, int epoch, Integer... partitions) {
-            groups.heartbeat(
+            Heartbeats.observe(
+                    groups,
                     new StreamsGroupHeartbeatRequestData()
                             .setGroupId(GROUP)
                             .setMemberId(member)
@@ -57,8 +59,7 @@ class FleetTest {
                                     .setPartitions(List.of(partitions))))
                             .setStandbyTasks(List.of())
                             .setWarmupTasks(List.of()),
-                    new TestClient("shop-" + member + "-StreamThread-1-consumer", KafkaPrincipal.ANONYMOUS),
-                    true);
+                    new TestClient("shop-" + member + "-StreamThread-1-consumer", KafkaPrincipal.ANONYMOUS));
         }
 
         private List<Rebalance> removals() {
@@ -171,7 +172,7 @@ class FleetTest {
         one.heartbeat("b", 1, 1);
         assertThat(one.removals()).isEmpty();
 
-        one.groups.left(GROUP, "b");
+        Heartbeats.leave(one.groups, GROUP, "b");
         one.heartbeat("a", 0, 1);
         assertThat(one.removals()).isEmpty();
     }
@@ -199,7 +200,7 @@ class FleetTest {
         other.heartbeat("b", 0, 2);
         exchange();
         pass(5);
-        one.groups.left(GROUP, "a");
+        Heartbeats.leave(one.groups, GROUP, "a");
         pass(5);
         other.heartbeat("b", 1, 0, 1, 2);
         Instant takenOver = now;

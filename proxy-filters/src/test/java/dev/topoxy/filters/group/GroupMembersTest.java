@@ -2,6 +2,8 @@ package dev.topoxy.filters.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
@@ -65,7 +67,8 @@ class GroupMembersTest {
 
     private void send(StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
         String clientId = "shop-" + request.memberId() + "-StreamThread-1-consumer";
-        group.heartbeat(request, response, new TestClient(clientId, KafkaPrincipal.ANONYMOUS), now);
+        new StreamsObserver(new ConnectionId("c1"), event -> group.accepted((MemberEvent.Accepted) event, now))
+                .observe(request, response, new TestClient(clientId, KafkaPrincipal.ANONYMOUS));
     }
 
     private void join(String member, String... active) {
@@ -275,7 +278,7 @@ class GroupMembersTest {
         pass(10);
         assertThat(group.startCounting(now)).isTrue();
         assertThat(group.startCounting(now)).as("one caller at a time").isFalse();
-        group.described(described(5, "a", "b", "c"));
+        group.described(Roster.of(described(5, "a", "b", "c")));
         assertThat(group.view(now).processes()).hasValue(3);
         assertThat(active()).isEqualTo(Map.of("a", List.of("0_7")));
         pass(1_000);
@@ -325,7 +328,7 @@ class GroupMembersTest {
                 .setWarmupTasks(List.of());
         send(request("a").setMemberEpoch(0), response);
 
-        assertThat(group.bytes()).isLessThan(10_000);
+        assertThat(HeapSize.of(group)).isLessThan(10_000);
     }
 
     @Test
@@ -337,17 +340,18 @@ class GroupMembersTest {
             }
             join("6b5c01aa-1111-2222-3333-0123456789ab" + member, tasks);
         }
-        assertThat(group.bytes() / 1_000).isLessThan(1_600);
+        assertThat(HeapSize.of(group) / 1_000).isLessThan(1_600);
         join("one more", "0_0");
         join("x".repeat(10_000), "0_0");
         assertThat(group.count(now)).isEqualTo(1_000);
-        long before = group.bytes();
+        long before = HeapSize.of(group);
         for (int i = 0; i < 100; i++) {
             pass(20);
             group.left(group.view(now).members().get(0).id(), now);
             idle(1, active().keySet().toArray(String[]::new));
         }
         assertThat(group.view(now).rebalances()).hasSizeLessThanOrEqualTo(20);
-        assertThat(group.bytes()).isLessThan(before + Duration.ofSeconds(100).toMillis());
+        assertThat(HeapSize.of(group))
+                .isLessThan(before + Duration.ofSeconds(100).toMillis());
     }
 }

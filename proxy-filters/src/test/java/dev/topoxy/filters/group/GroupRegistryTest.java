@@ -2,8 +2,8 @@ package dev.topoxy.filters.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
@@ -16,14 +16,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.Test;
 
 class GroupRegistryTest {
 
     private final AtomicLong now = new AtomicLong(-5);
-    private final HeapShare share = new HeapShare(HeapOwner.GROUPS, 100_000);
+    private final HeapShare share = HeapShare.ofBytes(100_000);
     private final GroupRegistry registry = new GroupRegistry(share, now::get);
 
     @Test
@@ -82,16 +80,6 @@ class GroupRegistryTest {
     }
 
     @Test
-    void a_rejected_topology_remains_rejected_when_another_one_was_current() {
-        registry.learn(version("g", 1));
-        registry.markTooLarge(version("g", 1));
-        registry.learn(version("g", 2));
-        assertThat(registry.requestPush(version("g", 2), () -> true)).isTrue();
-        registry.learn(version("g", 1));
-        assertThat(registry.requestPush(version("g", 1), () -> true)).isFalse();
-    }
-
-    @Test
     void inactive_groups_expire() {
         registry.learn(version("dead", 1));
         registry.learn(version("alive", 1));
@@ -107,13 +95,7 @@ class GroupRegistryTest {
         registry.learn(version("old clients", 1));
         for (int minutes = 0; minutes < 70; minutes++) {
             now.addAndGet(Duration.ofMinutes(1).toNanos() + 1);
-            registry.heartbeat(
-                    new StreamsGroupHeartbeatRequestData()
-                            .setGroupId("old clients")
-                            .setMemberId("m"),
-                    new StreamsGroupHeartbeatResponseData(),
-                    TestClient.ALICE,
-                    false);
+            accept("c1", "old clients", "m");
             registry.learn(version("other", 1));
         }
         assertThat(registry.view("old clients")).isPresent();
@@ -145,16 +127,17 @@ class GroupRegistryTest {
     @Test
     void members_with_long_ids_use_limited_memory_and_the_latest_are_kept() {
         String longId = "x".repeat(32_700);
-        for (int i = 0; i < 10_000; i++) {
-            registry.newConnection().accepted(longId, longId + i, null);
+        for (int i = 0; i < 1_000; i++) {
+            accept("c" + i, longId, longId + i);
         }
-        AcceptedMembers connection = registry.newConnection();
         for (int i = 0; i < 100; i++) {
-            connection.accepted(longId, longId + i, null);
+            accept("last", longId, longId + i);
         }
+
         assertThat(share.used()).isLessThanOrEqualTo(share.capacity());
-        assertThat(connection.find(longId, longId + 0)).isPresent();
-        assertThat(registry.newConnection().find(longId, longId + 0))
+        assertThat(registry.accepted().find(new ConnectionId("last"), longId, longId + 0))
+                .isPresent();
+        assertThat(registry.accepted().find(new ConnectionId("other"), longId, longId + 0))
                 .as("member on another connection")
                 .isEmpty();
     }
@@ -166,6 +149,11 @@ class GroupRegistryTest {
         registry.forget("never known");
         assertThat(registry.current("g")).isEmpty();
         assertThat(registry.startDescribing("g")).isTrue();
+    }
+
+    private void accept(String connection, String groupId, String memberId) {
+        registry.record(MemberEvent.Accepted.alive(
+                new MemberEvent.Origin(groupId, memberId, new ConnectionId(connection), TestClient.ALICE), 1));
     }
 
     private static TopologyVersion version(String groupId, long id) {

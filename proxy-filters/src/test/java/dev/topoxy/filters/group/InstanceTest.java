@@ -2,7 +2,6 @@ package dev.topoxy.filters.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class InstanceTest {
 
     private long now;
-    private final GroupRegistry registry = new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 1_000_000), () -> now);
+    private final GroupRegistry registry = new GroupRegistry(HeapShare.ofBytes(1_000_000), () -> now);
 
     @Test
     void threads_that_start_together_are_one_instance() {
@@ -50,11 +49,12 @@ class InstanceTest {
     }
 
     private Instance join(String processId, String clientId, String memberId) {
-        return registry.instance(
-                new StreamsGroupHeartbeatRequestData()
-                        .setGroupId("shop")
-                        .setMemberId(memberId)
-                        .setProcessId(processId),
-                clientId);
+        return registry.instances()
+                .of(
+                        new StreamsGroupHeartbeatRequestData()
+                                .setGroupId("shop")
+                                .setMemberId(memberId)
+                                .setProcessId(processId),
+                        clientId);
     }
 }

@@ -2,7 +2,10 @@ package dev.topoxy.filters.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -63,12 +66,19 @@ class PushTelemetryFilterTest {
     private final ReportAuthorizer authorizer =
             new ReportAuthorizer(clients, (group, member) -> !group.equals("without-member"), share, now::get);
     private final StubBroker broker = StubBroker.kafka43();
-    private final ScriptedConnection connection = new ScriptedConnection(
-            broker,
-            client -> List.of(
-                    new HeartbeatSampler(ApiKeys.HEARTBEAT, client, clients, INTERVAL, now::get),
+    private final ScriptedConnection connection = new ScriptedConnection(broker, new Feature() {
+        @Override
+        public List<Filter<?, ?>> filters(ClientConnection client) {
+            return List.of(
                     new SubscriptionFilter(client, telemetry.subscription()),
-                    new PushTelemetryFilter(client, telemetry, authorizer)));
+                    new PushTelemetryFilter(client, telemetry, authorizer));
+        }
+
+        @Override
+        public List<Observer> observers(ClientConnection client) {
+            return clients.observers(client);
+        }
+    });
 
     @BeforeEach
     void join() {
@@ -110,6 +120,7 @@ class PushTelemetryFilterTest {
 
     @Test
     void a_member_may_only_report_after_the_coordinator_has_accepted_its_heartbeat() throws InterruptedException {
+        now.addAndGet(INTERVAL.toNanos());
         assertThat(report(THREAD, ofMember("audit"))).isEqualTo(REJECTED);
         heartbeat("audit", Errors.UNKNOWN_MEMBER_ID);
         heartbeat("audit", Errors.NOT_COORDINATOR);
@@ -142,14 +153,12 @@ class PushTelemetryFilterTest {
     }
 
     @Test
-    void only_one_small_heartbeat_of_a_known_version_is_decoded_per_interval() {
-        Filter<?, ?> sampler = connection.filter(ApiKeys.HEARTBEAT);
-        assertThat(sampler.intercepts((short) 4, 100)).isFalse();
+    void only_one_heartbeat_is_decoded_per_interval() {
+        Observer sampler = connection.observer(ApiKeys.HEARTBEAT);
+        assertThat(sampler.isInterested()).isFalse();
 
         now.addAndGet(INTERVAL.toNanos());
-        assertThat(sampler.intercepts((short) 4, 100)).isTrue();
-        assertThat(sampler.intercepts((short) 4, 100_000)).isFalse();
-        assertThat(sampler.intercepts((short) 99, 100)).isFalse();
+        assertThat(sampler.isInterested()).isTrue();
     }
 
     @Test

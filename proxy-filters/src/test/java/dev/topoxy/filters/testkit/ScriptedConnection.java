@@ -6,6 +6,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.FilterChain;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.identity.RequestContext;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -30,17 +32,23 @@ public final class ScriptedConnection implements ClientConnection {
 
     public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
+    private static final AtomicInteger connections = new AtomicInteger();
+
+    private final ConnectionId id = new ConnectionId("c" + connections.incrementAndGet());
     private final StubBroker broker;
+    private final List<Observer> observers;
+    private final Observers watching;
     private final List<FilterChain> filters;
     private String clientId = "app-1";
     private long heapPerRequest = Long.MAX_VALUE;
 
     public ScriptedConnection(StubBroker broker, Feature features) {
         this.broker = broker;
-        this.filters = FilterChain.of(
-                features.filters(this), new Observers(features.observers(this), HeapShare.unlimited(), header -> {
-                    throw new AssertionError("Nothing is relayed");
-                }));
+        this.observers = features.observers(this);
+        this.watching = new Observers(observers, HeapShare.unlimited(), header -> {
+            throw new AssertionError("Nothing is relayed");
+        });
+        this.filters = FilterChain.of(features.filters(this), watching);
     }
 
     public void clientId(String name) {
@@ -52,8 +60,19 @@ public final class ScriptedConnection implements ClientConnection {
         heapPerRequest = bytes;
     }
 
+    public Observer observer(ApiKeys api) {
+        return observers.stream()
+                .filter(each -> each.apiKey() == api)
+                .findFirst()
+                .orElseThrow();
+    }
+
     public Filter<?, ?> filter(ApiKeys api) {
-        return filters.stream().filter(each -> each.apiKey() == api).findFirst().orElseThrow();
+        return filters.stream()
+                .filter(each -> each.apiKey() == api)
+                .findFirst()
+                .orElseGet(
+                        () -> FilterChain.of(List.of(new Relay(api)), watching).get(0));
     }
 
     @SuppressWarnings("unchecked")
@@ -95,7 +114,7 @@ public final class ScriptedConnection implements ClientConnection {
 
     @Override
     public ConnectionId id() {
-        return new ConnectionId("c1");
+        return id;
     }
 
     @Override
@@ -126,6 +145,14 @@ public final class ScriptedConnection implements ClientConnection {
     @Override
     public CompletableFuture<String> clusterId() {
         return CompletableFuture.completedFuture(CLUSTER_ID);
+    }
+
+    /** Stands for the relay, for an API without filters. */
+    private record Relay(ApiKeys apiKey) implements Filter<ApiMessage, ApiMessage> {
+        @Override
+        public CompletableFuture<ApiMessage> handle(ApiMessage request, Call call) {
+            return call.proceed(request);
+        }
     }
 
     private final class ScriptedCall implements Call {

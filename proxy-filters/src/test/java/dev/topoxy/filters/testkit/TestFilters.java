@@ -1,32 +1,103 @@
 package dev.topoxy.filters.testkit;
 
-import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.deploy.DeploymentFilters;
+import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.DescribeTopics;
 import dev.topoxy.filters.description.NativeMode;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.lineage.OpenLineageSettings;
+import dev.topoxy.filters.description.plugin.DescriptionServices;
+import dev.topoxy.filters.description.plugin.PluginListener;
+import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.GroupRegistry;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Creates filters with a clock that tests control, and settings in which one value differs from the defaults. */
-public final class TestFilters {
+/** The filters for descriptions and deployments with their model, in the order that the program uses. */
+public final class TestFilters implements Feature, AutoCloseable {
+    public final TopologyDescriptionFilters descriptions;
+    public final RollingDeployments deployments;
+    private final Feature all;
 
-    private TestFilters() {}
+    public TestFilters(TopologyDescriptionService service, TopologyDescriptionSettings settings) {
+        this(service, settings, System::nanoTime);
+    }
 
-    public static TopologyDescriptionFilters create(
-            TopologyDescriptionService plugin, TopologyDescriptionSettings settings, LongSupplier nanoTime) {
-        return new TopologyDescriptionFilters(
-                plugin,
+    public TestFilters(
+            TopologyDescriptionService service, TopologyDescriptionSettings settings, LongSupplier nanoTime) {
+        this(
+                service,
                 settings,
                 TopologyChangeSettings.OFF,
                 TopologyListener.NONE,
-                HeapShare.of(HeapOwner.RESPONSES),
+                HeapShare.unlimited(),
                 nanoTime,
                 InstantSource.system());
+    }
+
+    public TestFilters(
+            TopologyDescriptionService service,
+            TopologyDescriptionSettings settings,
+            TopologyChangeSettings changes,
+            TopologyListener listener,
+            HeapShare share,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        GroupRegistry groups = new GroupRegistry(share, nanoTime, clock);
+        descriptions = new TopologyDescriptionFilters(service, settings, groups, listener, share, nanoTime);
+        deployments = new RollingDeployments(changes, share, nanoTime, clock);
+        all = Feature.inOrder(List.of(
+                descriptions.restarts(), new DeploymentFilters(deployments, descriptions), descriptions, groups));
+    }
+
+    /** Starts the store or plugin that the settings name, and creates the filters for it. */
+    public static TestFilters open(TopologyDescriptionSettings settings, Optional<OpenLineageSettings> lineage)
+            throws PluginLoadException {
+        return new TestFilters(
+                DescriptionServices.open(
+                        "main",
+                        "",
+                        settings,
+                        lineage,
+                        PluginListener.NONE,
+                        HeapShare.unlimited(),
+                        HeapShare.unlimited()),
+                settings);
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return all.filters(connection);
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return all.observers(connection);
+    }
+
+    public GroupRegistry groups() {
+        return descriptions.groups();
+    }
+
+    public Optional<TopologyHistory> history() {
+        return descriptions.service().history();
+    }
+
+    @Override
+    public void close() {
+        descriptions.service().close();
     }
 
     public static TopologyDescriptionSettings settings(int maxBytes) {

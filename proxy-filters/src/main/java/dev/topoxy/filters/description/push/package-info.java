@@ -1,6 +1,6 @@
 /**
  * Tracks for plugins which descriptions are stored or permanently rejected, and when a member was last asked for one.
- * {@code PushDecision} in {@code dev.topoxy.filters.topology} calls the plugin and decides whether a member is asked.
+ * {@code PushRequestFilter} in {@code dev.topoxy.filters.topology} calls the plugin and decides whether a member is asked.
  */
 @NullMarked
 package dev.topoxy.filters.description.push;

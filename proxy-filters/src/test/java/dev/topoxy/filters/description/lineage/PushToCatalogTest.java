@@ -3,15 +3,11 @@ package dev.topoxy.filters.description.lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.TopologyListener;
-import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestFilters;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
@@ -26,17 +22,10 @@ class PushToCatalogTest {
         var broker = StubBroker.kafka43();
         var group = new StreamsGroup("g1").on(broker);
         try (var catalog = new FakeCatalog();
-                var filters = TopologyDescriptionFilters.create(
-                        "c",
-                        "",
+                var filters = TestFilters.open(
                         TopologyDescriptionSettings.memory(),
-                        TopologyChangeSettings.OFF,
                         Optional.of(new OpenLineageSettings(
-                                catalog.url(), Optional.empty(), "n", "d", Duration.ofSeconds(20), 10)),
-                        PluginListener.NONE,
-                        TopologyListener.NONE,
-                        HeapShare.unlimited(),
-                        HeapShare.unlimited())) {
+                                catalog.url(), Optional.empty(), "n", "d", Duration.ofSeconds(20), 10)))) {
             var connection = new ScriptedConnection(broker, filters);
 
             StreamsGroupTopologyDescriptionUpdateResponseData response = connection

@@ -3,8 +3,6 @@ package dev.topoxy.filters.deploy;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -12,19 +10,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The response to a heartbeat of a member that waits, or that has waited until now.
- *
- * @param join the join that the broker has accepted; empty if the client is not a member of the group
- * @param emptyAt the time at which the group had no members, if the accepted join restarts the application
- * @param afterHandover whether the member's version has just replaced the running one
- */
-public record HeartbeatResult(
-        StreamsGroupHeartbeatResponseData response,
-        Optional<StreamsGroupHeartbeatRequestData> join,
-        OptionalLong emptyAt,
-        boolean afterHandover) {
-
+/** The responses that the proxy sends to members that wait. */
+final class WaitingResponses {
     /**
      * The epoch of a waiting member. It is higher than all epochs of a group. If the response to an accepted join is
      * lost, the broker therefore requires the client to join again. With an epoch that the group can reach, the client
@@ -43,43 +30,40 @@ public record HeartbeatResult(
 
     private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
-    /** Returns the result for a client that is not a member of the group. */
-    static HeartbeatResult of(StreamsGroupHeartbeatResponseData response) {
-        return new HeartbeatResult(response, Optional.empty(), OptionalLong.empty(), false);
-    }
+    private WaitingResponses() {}
 
-    static HeartbeatResult error(String memberId, Errors error, @Nullable String message) {
-        return of(new StreamsGroupHeartbeatResponseData()
+    static StreamsGroupHeartbeatResponseData error(String memberId, Errors error, @Nullable String message) {
+        return new StreamsGroupHeartbeatResponseData()
                 .setMemberId(memberId)
                 .setErrorCode(error.code())
                 .setErrorMessage(message)
-                .setStatus(List.of()));
+                .setStatus(List.of());
     }
 
-    static HeartbeatResult left(StreamsGroupHeartbeatRequestData request) {
-        return of(new StreamsGroupHeartbeatResponseData()
+    static StreamsGroupHeartbeatResponseData left(StreamsGroupHeartbeatRequestData request) {
+        return new StreamsGroupHeartbeatResponseData()
                 .setMemberId(request.memberId())
                 .setMemberEpoch(request.memberEpoch())
-                .setStatus(List.of()));
+                .setStatus(List.of());
     }
 
     /**
      * Keeps the client in the state REBALANCING. A readiness probe then fails, so that no instance is stopped for one
      * that may still be rejected.
      */
-    static HeartbeatResult underReview(WaitingMember member, boolean askForDescription, long now) {
+    static StreamsGroupHeartbeatResponseData underReview(WaitingMember member, boolean askForDescription, long now) {
         long waitedMs =
                 TimeUnit.NANOSECONDS.toMillis(now - member.candidate().arrival().nanoTime());
         long intervalMs = Math.max(MIN_REVIEW_INTERVAL_MS, Math.min(MAX_REVIEW_INTERVAL_MS, waitedMs / 4));
-        return of(withoutTasks(member, (int) intervalMs)
+        return withoutTasks(member, (int) intervalMs)
                 .setTopologyDescriptionRequired(askForDescription)
-                .setStatus(status(
-                        Status.ASSIGNMENT_DELAYED, "The proxy is comparing the topology with the running one.")));
+                .setStatus(
+                        status(Status.ASSIGNMENT_DELAYED, "The proxy is comparing the topology with the running one."));
     }
 
     /** Lets the client reach the state RUNNING, so that a rolling update stops the next instance of the old version. */
-    static HeartbeatResult waitingUntil(Instant deadline, WaitingMember member, long now) {
-        return of(withoutTasks(member, WAITING_INTERVAL_MS)
+    static StreamsGroupHeartbeatResponseData waitingUntil(Instant deadline, WaitingMember member, long now) {
+        return withoutTasks(member, WAITING_INTERVAL_MS)
                 .setStatus(
                         member.startNotification(now)
                                 ? status(
@@ -87,7 +71,7 @@ public record HeartbeatResult(
                                         "The topology of this instance differs from that of the running instances. It gets tasks"
                                                 + " when the last of them has stopped. It waits until "
                                                 + deadline.truncatedTo(ChronoUnit.SECONDS))
-                                : List.of()));
+                                : List.of());
     }
 
     private static StreamsGroupHeartbeatResponseData withoutTasks(WaitingMember member, int intervalMs) {

@@ -1,0 +1,57 @@
+package dev.topoxy.core.limit;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A map with many entries inside the value of a {@link BoundedMap}. It measures each entry when it is put, so that a
+ * change of one entry does not measure all of them again. Values must be immutable. Not thread-safe.
+ */
+public final class MeasuredMap<K, V> {
+    private static final int BYTES_PER_ENTRY = 48;
+
+    private final Map<K, V> entries = new LinkedHashMap<>();
+    private long bytes;
+
+    public @Nullable V get(K key) {
+        return entries.get(key);
+    }
+
+    /** Adds or replaces an entry, and makes it the last one. */
+    public void putLast(K key, V value) {
+        remove(key);
+        replace(key, value);
+    }
+
+    /** Adds an entry, or replaces it in its place. */
+    public void replace(K key, V value) {
+        bytes += sizeOf(key, value) - sizeOf(key, entries.put(key, value));
+    }
+
+    /** Removes an entry, and returns its value if there was one. */
+    public @Nullable V remove(K key) {
+        V removed = entries.remove(key);
+        bytes -= sizeOf(key, removed);
+        return removed;
+    }
+
+    /** Returns a view of the values in their order. */
+    public Collection<V> values() {
+        return Collections.unmodifiableCollection(entries.values());
+    }
+
+    public int size() {
+        return entries.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private long sizeOf(K key, @Nullable V value) {
+        return value == null ? 0 : BYTES_PER_ENTRY + HeapSize.of(key) + HeapSize.of(value);
+    }
+}

@@ -1,0 +1,213 @@
+package dev.topoxy.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.ScriptedBroker;
+import dev.topoxy.core.testkit.TestProxy;
+import dev.topoxy.core.testkit.Wire;
+import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.core.wire.FieldValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.junit.jupiter.api.Test;
+
+/** Tests observers and chains of filters in a running relay. */
+class ObserversTest extends AbstractFilteredRelayTest {
+    private static final HeapShare MEMORY = TestProxy.HEAP.observers();
+    private static final short REBALANCING = Errors.REBALANCE_IN_PROGRESS.code();
+
+    private final List<String> seen = new CopyOnWriteArrayList<>();
+
+    private record Heartbeats(BiConsumer<HeartbeatRequestData, HeartbeatResponseData> action)
+            implements MessageObserver<HeartbeatRequestData, HeartbeatResponseData> {
+        @Override
+        public ApiKeys apiKey() {
+            return ApiKeys.HEARTBEAT;
+        }
+
+        @Override
+        public void observe(
+                HeartbeatRequestData request, HeartbeatResponseData response, AuthorizableRequestContext client) {
+            action.accept(request, response);
+        }
+    }
+
+    private record Fields(FieldSelection selection, Consumer<FieldValue> action) implements FieldObserver {
+        @Override
+        public void observe(FieldValue field) {
+            action.accept(field);
+        }
+    }
+
+    private Observer recorder() {
+        return new Heartbeats((request, response) -> seen.add(request.groupId() + " " + response.errorCode()));
+    }
+
+    private static Observer vandal() {
+        return new Heartbeats((request, response) -> {
+            response.setErrorCode((short) 1);
+            throw new IllegalStateException("broken");
+        });
+    }
+
+    private static ScriptedBroker rebalancing() throws IOException {
+        return ScriptedBroker.responding(request -> Frames.response(
+                VERSION, request.correlationId(), new HeartbeatResponseData().setErrorCode(REBALANCING)));
+    }
+
+    private static TestProxy proxy(ScriptedBroker broker, List<Filter<?, ?>> filters, Observer... observers)
+            throws IOException {
+        return TestProxy.of(List.of(broker.address()), new Feature() {
+            @Override
+            public List<Filter<?, ?>> filters(ClientConnection connection) {
+                return filters;
+            }
+
+            @Override
+            public List<Observer> observers(ClientConnection connection) {
+                return List.of(observers);
+            }
+        });
+    }
+
+    private static byte[] heartbeat(String groupId, int paddingBytes) {
+        HeartbeatRequestData heartbeat = new HeartbeatRequestData().setGroupId(groupId);
+        heartbeat
+                .unknownTaggedFields()
+                .add(new RawTaggedField(1000, "x".repeat(paddingBytes).getBytes(StandardCharsets.US_ASCII)));
+        return Frames.request(VERSION, 1, heartbeat);
+    }
+
+    @Test
+    void all_observers_see_a_relayed_exchange_and_none_can_change_or_fail_it() throws Exception {
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, List.of(), recorder(), recorder(), vandal());
+                Wire client = proxy.connect()) {
+            assertThat(errorOf(client.send(heartbeat(1)).read())).isEqualTo(REBALANCING);
+
+            assertThat(broker.received().frame()).isEqualTo(heartbeat(1));
+            assertThat(seen).containsExactly("g 27", "g 27");
+        }
+    }
+
+    @Test
+    void a_request_passes_the_filters_in_order_and_observers_see_what_reaches_the_broker() throws Exception {
+        List<Filter<?, ?>> filters = List.of(
+                heartbeats((request, call) -> call.proceed(request.setGroupId(request.groupId() + "1"))),
+                heartbeats((request, call) -> call.<HeartbeatResponseData>proceed(
+                                request.setGroupId(request.groupId() + "2"))
+                        .thenApply(response -> response.setThrottleTimeMs(response.errorCode()))));
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, filters, recorder(), vandal());
+                Wire client = proxy.connect()) {
+            HeartbeatResponseData response = Frames.readResponse(
+                    new HeartbeatResponseData(),
+                    VERSION,
+                    client.send(heartbeat(1)).read());
+
+            assertThat(response)
+                    .isEqualTo(new HeartbeatResponseData()
+                            .setErrorCode(REBALANCING)
+                            .setThrottleTimeMs(REBALANCING));
+            assertThat(seen).containsExactly("g12 27");
+        }
+    }
+
+    @Test
+    void requests_that_are_invalid_or_too_large_for_observers_are_relayed_all_the_same() throws Exception {
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, List.of(), recorder());
+                Wire client = proxy.connect()) {
+            byte[] invalid = Frames.opaqueRequest(ApiKeys.HEARTBEAT.id, VERSION, 1, 1);
+            for (byte[] request :
+                    List.of(heartbeat("huge", (int) MEMORY.capacity()), invalid, heartbeat("large", 10_000))) {
+                assertThat(errorOf(client.send(request).read())).isEqualTo(REBALANCING);
+                assertThat(broker.received().frame()).isEqualTo(request);
+            }
+
+            assertThat(seen).containsExactly("large 27");
+            assertThat(MEMORY.used()).isZero();
+        }
+    }
+
+    @Test
+    void a_heartbeat_is_observed_while_other_clients_use_all_memory_for_observers() throws Exception {
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, List.of(), recorder());
+                Wire client = proxy.connect()) {
+            assertThat(MEMORY.tryAcquire(MEMORY.capacity())).isTrue();
+            try {
+                client.send(heartbeat(1)).read();
+            } finally {
+                MEMORY.release(MEMORY.capacity());
+            }
+
+            assertThat(seen).containsExactly("g 27");
+        }
+    }
+
+    @Test
+    void the_copy_of_a_request_is_released_if_its_client_leaves_in_the_middle() throws Exception {
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, List.of(), recorder())) {
+            try (Wire client = proxy.connect()) {
+                client.send(Arrays.copyOf(heartbeat("g", 50_000), 20_000));
+                await().until(() -> MEMORY.used() > 0);
+            }
+
+            await().until(() -> MEMORY.used() == 0);
+        }
+    }
+
+    @Test
+    void the_error_codes_of_a_produce_response_are_observed_with_their_topic_and_client() throws Exception {
+        ProduceResponseData rejected = new ProduceResponseData();
+        rejected.responses()
+                .add(new TopicProduceResponse()
+                        .setName("orders")
+                        .setPartitionResponses(
+                                List.of(new PartitionProduceResponse().setErrorCode(Errors.MESSAGE_TOO_LARGE.code()))));
+        Observer sender =
+                new Fields(FieldSelection.inRequest(ApiKeys.PRODUCE, "client_id"), field -> seen.add(field.path()));
+        Observer results = new Fields(
+                FieldSelection.inResponse(
+                        ApiKeys.PRODUCE, "responses.name", "responses.partition_responses.error_code"),
+                field -> seen.add(field.path().endsWith("name") ? field.text() : "error " + field.number()));
+        Observer broken = new Fields(FieldSelection.inResponse(ApiKeys.PRODUCE, "responses.name"), field -> {
+            throw new IllegalStateException("broken");
+        });
+        try (ScriptedBroker broker =
+                        ScriptedBroker.responding(request -> Frames.response(11, request.correlationId(), rejected));
+                TestProxy proxy = proxy(broker, List.of(), sender, results, broken);
+                Wire client = proxy.connect()) {
+            client.send(Frames.request(11, 1, new ProduceRequestData().setAcks((short) 1)));
+
+            assertThat(client.read()).isEqualTo(Frames.response(11, 1, rejected));
+            assertThat(seen).containsExactly("client_id", "orders", "error 10");
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package dev.topoxy.filters.deploy;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.NativeSupport;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.Instance;
+import dev.topoxy.filters.group.Instances;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which members wait in the proxy instead of joining their group, and answers their heartbeats. These are members
+ * of a new instance, whose version is not known yet, and members that the broker rejects because the topology changed.
+ * They get successful responses without tasks until {@link Admission} has decided.
+ */
+final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
+    /**
+     * The broker's message for a changed topology. Other invalid requests have the same error code. Brokers that
+     * support changes will not send this message, so their groups will never be reset.
+     */
+    private static final String REJECTION = "Topology updates are not supported yet.";
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(DeploymentFilter.class), Duration.ofMinutes(1));
+
+    private final RollingDeployments deployments;
+    private final Instances instances;
+    private final NativeSupport broker;
+    private final ChangeReviewer reviewer;
+    private final Admission admission;
+    private final QuickStart quickStart;
+
+    DeploymentFilter(
+            RollingDeployments deployments,
+            Instances instances,
+            NativeSupport broker,
+            ChangeReviewer reviewer,
+            Admission admission) {
+        this.deployments = deployments;
+        this.instances = instances;
+        this.broker = broker;
+        this.reviewer = reviewer;
+        this.admission = admission;
+        this.quickStart = new QuickStart(deployments::nanoTime);
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.STREAMS_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
+            StreamsGroupHeartbeatRequestData request, Call call) {
+        return waitingMember(request)
+                .map(member -> heartbeat(request, member, call))
+                .orElseGet(() -> needsReview(request, call) ? holdIfComparable(request, call) : forward(request, call))
+                .thenApply(quickStart::apply);
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> forward(
+            StreamsGroupHeartbeatRequestData request, Call call) {
+        return call.<StreamsGroupHeartbeatResponseData>proceed(request).thenCompose(response -> {
+            if (isRejected(request, response)) {
+                return rejected(request, response, call);
+            }
+            return response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
+                    ? groupNotFound(request, response, call)
+                    : CompletableFuture.completedFuture(response);
+        });
+    }
+
+    /** Returns whether the broker has rejected a join because the group has a different topology. */
+    static boolean isRejected(StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
+        return response.errorCode() == Errors.INVALID_REQUEST.code()
+                && request.topology() != null
+                && REJECTION.equals(response.errorMessage());
+    }
+
+    /** Returns whether this is the join of a new instance in a group whose versions are reviewed. */
+    private boolean needsReview(StreamsGroupHeartbeatRequestData request, Call call) {
+        return request.memberEpoch() == 0
+                && request.topology() != null
+                && call.version() >= 1
+                && !request.memberId().isBlank()
+                && deployments.isEnabled(request.groupId())
+                && (deployments.isWaiting(request.groupId(), request.memberId()) || !isAdmitted(request, call));
+    }
+
+    private boolean isAdmitted(StreamsGroupHeartbeatRequestData join, Call call) {
+        return instances
+                .find(join, call.context().clientId())
+                .filter(Instance::isAdmitted)
+                .isPresent();
+    }
+
+    /**
+     * Holds back the join of a new instance, if there is a description to compare with. The broker only compares topics, so
+     * it would accept versions that corrupt each other's state. A broker with a plugin keeps the descriptions to itself.
+     */
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> holdIfComparable(
+            StreamsGroupHeartbeatRequestData join, Call call) {
+        return broker.server(call, join.groupId())
+                .thenCompose(server -> server == NativeSupport.Server.BROKER
+                        ? forward(join, call)
+                        : reviewer.mayHaveDescription(join.groupId(), Objects.requireNonNull(join.topology()), call)
+                                .thenCompose(
+                                        mayHave -> mayHave || deployments.isWaiting(join.groupId(), join.memberId())
+                                                ? hold(join, call)
+                                                : forward(join, call)));
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> hold(
+            StreamsGroupHeartbeatRequestData join, Call call) {
+        return GroupQueries.checkReadAccess(call, join.groupId())
+                .thenCompose(error -> error == Errors.NONE
+                        ? add(join, call).map(member -> advance(member, call)).orElseGet(() -> forward(join, call))
+                        : CompletableFuture.completedFuture(WaitingResponses.error(join.memberId(), error, null)));
+    }
+
+    /** Handles a join that the broker has rejected because of its topology. */
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> rejected(
+            StreamsGroupHeartbeatRequestData join, StreamsGroupHeartbeatResponseData rejection, Call call) {
+        if (!deployments.isEnabled(join.groupId())) {
+            String group = LogText.quoted(join.groupId());
+            log.warn(
+                    group,
+                    "The broker rejected a new version of application {}, because its topology changed. The instance"
+                            + " stops. To deploy changed topologies under the same application id, set {} to"
+                            + " allow-safe.",
+                    group,
+                    TopologyChangeSettings.CHANGES_NAME);
+            return CompletableFuture.completedFuture(rejection);
+        }
+        Optional<WaitingMember> member = add(join, call);
+        member.ifPresent(added -> added.candidate().rejectedByBroker());
+        return member.map(added -> advance(added, call)).orElseGet(() -> CompletableFuture.completedFuture(rejection));
+    }
+
+    private Optional<WaitingMember> add(StreamsGroupHeartbeatRequestData join, Call call) {
+        Instance instance = instances.of(join, call.context().clientId());
+        Optional<WaitingMember> member = deployments.add(join, instance, call);
+        if (member.isEmpty()) {
+            log.warn(
+                    join.groupId(),
+                    "A new instance of application {} cannot wait in the proxy, because its topology or the number of"
+                            + " waiting members is too large. The broker decides without a review. Raise -Xmx.",
+                    LogText.quoted(join.groupId()));
+        }
+        return member;
+    }
+
+    /** Returns the member if this is a later heartbeat of one that waits. */
+    private Optional<WaitingMember> waitingMember(StreamsGroupHeartbeatRequestData request) {
+        if (request.memberEpoch() == 0) {
+            return Optional.empty();
+        }
+        Optional<WaitingMember> member = deployments.member(request.groupId(), request.memberId());
+        if (request.memberEpoch() > 0 && request.memberEpoch() != WaitingResponses.WAITING_EPOCH) {
+            // The client has joined the group through another proxy.
+            member.ifPresent(deployments::remove);
+            return Optional.empty();
+        }
+        return member;
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> heartbeat(
+            StreamsGroupHeartbeatRequestData request, WaitingMember member, Call call) {
+        if (request.memberEpoch() < 0) {
+            deployments.remove(member);
+            return CompletableFuture.completedFuture(WaitingResponses.left(request));
+        }
+        member.seen(deployments.nanoTime());
+        return member.tryReserveJoin(call)
+                ? advance(member, call)
+                : CompletableFuture.completedFuture(admission.keepWaiting(member, false));
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> advance(WaitingMember member, Call call) {
+        return admission.heartbeat(member, call).thenApply(response -> {
+            boolean hasJoined = response.errorCode() == Errors.NONE.code()
+                    && response.memberEpoch() != WaitingResponses.WAITING_EPOCH;
+            if (hasJoined && member.candidate().hasWaitedForHandover()) {
+                quickStart.begin();
+            }
+            return response;
+        });
+    }
+
+    /**
+     * Corrects the response that the group does not exist, which stops the client, where the proxy has caused it. That
+     * is the case for a member of the previous version that sent no heartbeats while its group was reset, and for a
+     * waiting member that the proxy has forgotten. An unknown member joins again instead.
+     */
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> groupNotFound(
+            StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response, Call call) {
+        if (request.memberEpoch() == WaitingResponses.WAITING_EPOCH) {
+            return CompletableFuture.completedFuture(unknownMember(response, "The member was waiting in the proxy."));
+        }
+        if (!deployments.isEnabled(request.groupId())) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return GroupQueries.isReset(call, request.groupId())
+                .thenCompose(isReset -> isReset
+                        ? CompletableFuture.completedFuture(
+                                unknownMember(response, "The group was reset for a new version of the application."))
+                        // A new version may have joined since.
+                        : call.proceed(request));
+    }
+
+    private static StreamsGroupHeartbeatResponseData unknownMember(
+            StreamsGroupHeartbeatResponseData response, String message) {
+        return response.setErrorCode(Errors.UNKNOWN_MEMBER_ID.code()).setErrorMessage(message);
+    }
+}

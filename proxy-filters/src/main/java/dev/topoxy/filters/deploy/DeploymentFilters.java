@@ -1,0 +1,37 @@
+package dev.topoxy.filters.deploy;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import java.util.List;
+
+/**
+ * Attaches deployments to the connections of one cluster. Its filters must come before those of topology descriptions,
+ * which must not see members that only wait.
+ */
+public final class DeploymentFilters implements Feature {
+    private final RollingDeployments deployments;
+    private final TopologyDescriptionFilters descriptions;
+    private final ChangeReviewer reviewer;
+    private final Admission admission;
+
+    public DeploymentFilters(RollingDeployments deployments, TopologyDescriptionFilters descriptions) {
+        this.deployments = deployments;
+        this.descriptions = descriptions;
+        this.reviewer = new ChangeReviewer(descriptions.service(), descriptions.groups());
+        this.admission = new Admission(deployments, reviewer, new Rejections(deployments, descriptions.service()));
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of(
+                new DeploymentFilter(
+                        deployments,
+                        descriptions.groups().instances(),
+                        descriptions.nativeSupport(),
+                        reviewer,
+                        admission),
+                new ReviewFilter(deployments, descriptions, admission));
+    }
+}

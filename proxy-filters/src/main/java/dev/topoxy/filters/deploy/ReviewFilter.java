@@ -1,0 +1,64 @@
+package dev.topoxy.filters.deploy;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/** Takes the pushes of waiting members for their review. These are not stored, because that version may never run. */
+final class ReviewFilter
+        implements Filter<
+                StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData> {
+    private final RollingDeployments deployments;
+    private final TopologyDescriptionFilters descriptions;
+    private final Admission admission;
+
+    ReviewFilter(RollingDeployments deployments, TopologyDescriptionFilters descriptions, Admission admission) {
+        this.deployments = deployments;
+        this.descriptions = descriptions;
+        this.admission = admission;
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
+    }
+
+    @Override
+    public CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> handle(
+            StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
+        return deployments
+                .member(request.groupId(), request.memberId())
+                .map(member -> descriptions.inspect(request, call, description -> review(member, description, call)))
+                .orElseGet(() -> call.proceed(request));
+    }
+
+    /** Completes when the versions have been compared. A push that was not asked for is ignored. */
+    private CompletableFuture<Void> review(
+            WaitingMember member, CompletableFuture<StreamsGroupTopologyDescription> description, Call call) {
+        Candidate candidate = member.candidate();
+        if (!candidate.startReview()) {
+            return description.thenAccept(ignored -> {});
+        }
+        return description
+                .thenCompose(pushed -> {
+                    if (!member.tryReserveJoin(call)) {
+                        throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception("The proxy has too little memory.");
+                    }
+                    return admission.described(candidate, pushed, call);
+                })
+                .whenComplete((reviewed, failure) -> {
+                    if (failure != null && Errors.maybeUnwrapException(failure) instanceof RetriableException) {
+                        candidate.askAgain();
+                    } else if (failure != null) {
+                        candidate.cannotDescribe(member.id(), deployments.nanoTime());
+                    }
+                });
+    }
+}

@@ -1,0 +1,154 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.group.AcceptedMembers.Standing;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.Instance;
+import dev.topoxy.filters.topology.TopologyDescriptionIds;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Learns the group's topology from accepted heartbeats, and asks members for their descriptions as {@link PushRequests}
+ * decides. If the broker serves descriptions, its response remains as it is. In the steady state this needs no request
+ * to the broker, and a failure never fails the heartbeat.
+ */
+final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
+    private static final Logger log = LoggerFactory.getLogger(PushRequestFilter.class);
+    private static final ClientWarnings WARNINGS = new ClientWarnings(PushRequestFilter.class);
+
+    private final TopologyDescriptionFilters cluster;
+    private final NativeSupport broker;
+
+    PushRequestFilter(TopologyDescriptionFilters cluster, NativeSupport broker) {
+        this.cluster = cluster;
+        this.broker = broker;
+    }
+
+    @Override
+    public ApiKeys apiKey() {
+        return ApiKeys.STREAMS_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public CompletableFuture<StreamsGroupHeartbeatResponseData> handle(
+            StreamsGroupHeartbeatRequestData request, Call call) {
+        return call.<StreamsGroupHeartbeatResponseData>proceed(request)
+                .thenCompose(response -> CompletableFuture.completedFuture(response)
+                        .thenCompose(each -> afterHeartbeat(request, response, call))
+                        .handle((decided, failure) -> {
+                            if (failure != null) {
+                                WARNINGS.warn(
+                                        call,
+                                        () -> "Could not decide whether to request a topology description from member "
+                                                + LogText.quoted(request.memberId()) + " of group "
+                                                + LogText.quoted(request.groupId())
+                                                + ". Did not request it: " + LogText.quoted(failure.toString()));
+                            }
+                            return response;
+                        }));
+    }
+
+    private CompletableFuture<Void> afterHeartbeat(
+            StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response, Call call) {
+        String groupId = request.groupId();
+        Optional<Standing> accepted =
+                cluster.groups().accepted().find(call.connection().id(), groupId, request.memberId());
+        if (accepted.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        cluster.service().groupSeen(groupId);
+        return learnTopology(accepted.get(), request, call).thenCompose(member -> {
+            if (call.version() < 1) {
+                return CompletableFuture.completedFuture(null);
+            }
+            cluster.groups().markCanPush(groupId);
+            return broker.server(call, groupId)
+                    .thenCompose(server -> server == NativeSupport.Server.PROXY
+                            ? topologyOf(member, groupId, call)
+                                    .thenAccept(topology -> response.setTopologyDescriptionRequired(
+                                            topology.isPresent() && requestPush(topology.get(), member, call)))
+                            : CompletableFuture.completedFuture(null));
+        });
+    }
+
+    /** Learns the group's topology if the member has just joined with it. Returns the member's new standing. */
+    private CompletableFuture<Standing> learnTopology(
+            Standing member, StreamsGroupHeartbeatRequestData request, Call call) {
+        StreamsGroupHeartbeatRequestData.Topology joined = request.topology();
+        if (joined == null || member.outdated()) {
+            return CompletableFuture.completedFuture(member);
+        }
+        GroupRegistry groups = cluster.groups();
+        Instance instance = groups.instances().of(request, call.context().clientId());
+        instance.admit();
+        return call.connection().clusterId().thenApply(clusterId -> {
+            TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
+            groups.learn(topology);
+            if (call.version() < 1) {
+                groups.learnPartialTopology(request.groupId(), joined);
+            }
+            cluster.pushRequests().joined(request.groupId(), instance);
+            return groups.accepted().joined(call.connection().id(), request.memberId(), topology, instance);
+        });
+    }
+
+    private boolean requestPush(TopologyVersion topology, Standing member, Call call) {
+        if (!cluster.pushRequests().mustAsk(topology, member, call.context())) {
+            return false;
+        }
+        cluster.listener().pushRequested();
+        log.debug(
+                "Connection {}: requested the topology description of group {} from client {}",
+                call.connection().id(),
+                LogText.quoted(topology.groupId()),
+                LogText.quoted(call.context().clientId()));
+        return true;
+    }
+
+    /**
+     * Returns the group's topology if the member has it. Asks the broker if it is unknown, unless another connection is
+     * already asking.
+     */
+    private CompletableFuture<Optional<TopologyVersion>> topologyOf(Standing member, String groupId, Call call) {
+        if (member.outdated()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        Optional<TopologyVersion> current = cluster.groups().current(groupId);
+        if (current.isEmpty()) {
+            current = member.joinedWith(groupId);
+            current.ifPresent(cluster.groups()::learn);
+        }
+        return current.isPresent() || !cluster.groups().startDescribing(groupId)
+                ? CompletableFuture.completedFuture(current)
+                : describeTopology(groupId, call);
+    }
+
+    private CompletableFuture<Optional<TopologyVersion>> describeTopology(String groupId, Call call) {
+        return GroupQueries.describe(call, groupId)
+                .thenCombine(call.connection().clusterId(), PushRequestFilter::described)
+                .whenComplete((topology, failure) -> {
+                    if (failure == null && topology.isPresent()) {
+                        cluster.groups().learn(topology.get());
+                    } else {
+                        // Without this, the broker would never be asked again.
+                        cluster.groups().describeFailed(groupId);
+                    }
+                });
+    }
+
+    private static Optional<TopologyVersion> described(DescribedGroup group, String clusterId) {
+        return group.errorCode() == Errors.NONE.code() ? TopologyDescriptionIds.of(clusterId, group) : Optional.empty();
+    }
+}
