@@ -14,10 +14,14 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.metrics.HeapMetrics;
+import dev.topoxy.core.limit.HeapShare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +31,21 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks the allowed dependencies between modules and packages. */
-@AnalyzeClasses(packages = "dev.topoxy", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "dev.topoxy",
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WithoutTestJars.class})
 class ArchitectureTest {
+    /** Leaves out the fixtures of other modules. */
+    static final class WithoutTestJars implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
+
     private static final DescribedPredicate<JavaClass> FILTERS = resideInAPackage("dev.topoxy.filters..");
 
     @ArchTest
@@ -56,8 +71,7 @@ class ArchitectureTest {
             .resideInAPackage("dev.topoxy.plugin..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("dev.topoxy.core..", "io.netty..")
-                    .or(FILTERS.and(not(resideInAnyPackage("..filters.push", "..filters.retry")))))
-            .allowEmptyShould(true);
+                    .or(FILTERS.and(not(resideInAnyPackage("..description.push", "..filters.support")))));
 
     @ArchTest
     static final ArchRule the_plugin_interface_does_not_expose_classes_of_the_filters = noMethods()
@@ -77,8 +91,36 @@ class ArchitectureTest {
             slices().matching("dev.topoxy.core.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule packages_of_the_filters_have_no_cyclic_dependencies =
-            slices().matching("dev.topoxy.filters.(*)..").should().beFreeOfCycles();
+    static void each_feature_only_depends_on_those_below_it(JavaClasses classes) {
+        List<String> topDown = Stream.of(
+                        "application", "fleet", "deploy", "description", "telemetry", "group", "topology", "support")
+                .map(name -> "dev.topoxy.filters." + name + "..")
+                .toList();
+        for (int i = 1; i < topDown.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(topDown.get(i))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(topDown.subList(0, i).toArray(String[]::new))
+                    .check(classes);
+        }
+    }
+
+    @ArchTest
+    static final ArchRule the_http_server_knows_nothing_about_kafka = noClasses()
+            .that()
+            .resideInAPackage("dev.topoxy.app.http..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.apache.kafka..", "dev.topoxy.filters..");
+
+    @ArchTest
+    static final ArchRule only_the_program_divides_the_heap = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Heap.class, HeapShare.class, HeapMetrics.class)
+            .should()
+            .callConstructor(HeapShare.class, String.class, long.class, String.class);
 
     @ArchTest
     static final ArchRule packages_of_the_app_have_no_cyclic_dependencies =

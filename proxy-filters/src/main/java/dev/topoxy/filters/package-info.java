@@ -1,7 +1,7 @@
 /**
- * The features of the proxy, built on the filter contract of {@code dev.topoxy.core.filter}. This package contains the
- * settings for topology descriptions (KIP-1331), whose filters are in {@code topology}. The filters for client metrics
- * are in {@code telemetry}. A new feature gets a new package.
+ * The features of the proxy, built on the filters and observers of {@code dev.topoxy.core.filter}. Each package only
+ * depends on those after it: {@code application}, {@code fleet}, {@code deploy}, {@code description}, {@code telemetry},
+ * {@code group}, {@code topology}, {@code support}. A new feature gets a new package.
  */
 @NullMarked
 package dev.topoxy.filters;

@@ -83,11 +83,13 @@ public final class HeapSize {
         } else if (value.getClass().isArray()) {
             return HEADER_BYTES
                     + (long) Array.getLength(value) * bytesOf(value.getClass().getComponentType());
-        } else if (value instanceof Record) {
-            return measureFields(value);
+        }
+        Shape shape = SHAPES.get(value.getClass());
+        if (value instanceof Record || shape.references.isEmpty()) {
+            return measureFields(value, shape);
         }
         synchronized (value) {
-            return measureFields(value);
+            return measureFields(value, shape);
         }
     }
 
@@ -99,8 +101,7 @@ public final class HeapSize {
         return bytes;
     }
 
-    private long measureFields(Object value) {
-        Shape shape = SHAPES.get(value.getClass());
+    private long measureFields(Object value, Shape shape) {
         long bytes = shape.bytes;
         try {
             for (Field field : shape.references) {

@@ -1,7 +1,6 @@
 /**
- * The filters for topology descriptions, one for each API. {@code TopologyDescriptionFilters} creates them and owns the
- * state that they share. {@code PushRequestFilter} decides after each heartbeat whether the member is asked for its topology
- * description.
+ * Topology descriptions (KIP-1331) for brokers that lack them. {@code TopologyDescriptionFilters} attaches the filters.
+ * {@code PushRequests} decides whether a member is asked for its description. The subpackages keep the descriptions.
  */
 @NullMarked
 package dev.topoxy.filters.description;

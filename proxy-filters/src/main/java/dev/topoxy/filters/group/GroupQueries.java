@@ -1,7 +1,6 @@
 package dev.topoxy.filters.group;
 
 import dev.topoxy.core.filter.Call;
-import dev.topoxy.filters.deploy.GroupReset;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -132,7 +131,7 @@ public final class GroupQueries {
         });
     }
 
-    /** Returns whether {@link GroupReset} has reset the group, and no member has joined since. */
+    /** Returns whether a deployment has reset the group, and no member has joined since. */
     public static CompletableFuture<Boolean> isReset(Call call, String groupId) {
         return classicState(call, groupId).thenApply(state -> state == GroupState.EMPTY);
     }
