@@ -16,11 +16,17 @@ import dev.topoxy.testkit.StreamsAppProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.common.GroupState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,10 @@ class ApplicationsIT {
 
     private static final String APPLICATION = "watched";
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
+
+    /** The time within which the proxy handles the last heartbeat of an instance that has ended. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(3);
+
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final ShownApplication shown = new ShownApplication(FreePorts.one(), APPLICATION);
@@ -69,17 +79,53 @@ class ApplicationsIT {
                 .allMatch(each -> each.has("to"));
     }
 
-    private static Duration longestStandstill(JsonNode rebalance) {
-        return StreamSupport.stream(rebalance.path("interruptions").spliterator(), false)
-                .map(each -> Duration.between(
-                        Instant.parse(each.path("from").asText()),
-                        Instant.parse(each.path("to").asText())))
-                .max(Duration::compareTo)
+    /** Waits until no task moves anymore, and returns the tasks that the broker has assigned to an instance. */
+    private Set<String> awaitSettledTasks(Admin kafka, int members, String clientId) throws Exception {
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> {
+            StreamsGroupDescription group = ShownApplication.describe(kafka, APPLICATION);
+            return group.members().size() == members && group.groupState() == GroupState.STABLE;
+        });
+        awaitSameAsBroker(kafka, members);
+        Awaitility.await()
+                .atMost(AWAIT_TIMEOUT)
+                .until(() -> shown.details().path("rebalances").valueStream().allMatch(ApplicationsIT::hasEnded));
+        return ShownApplication.describe(kafka, APPLICATION).members().stream()
+                .filter(member -> member.clientId().startsWith(clientId))
+                .map(ShownApplication::activeTasks)
+                .findFirst()
                 .orElseThrow();
     }
 
-    private static Duration since(Instant start) {
-        return Duration.between(start, Instant.now());
+    /** Waits until the broker has removed the second member, and returns the last time at which it still had it. */
+    private static Instant awaitRemoval(Admin kafka) {
+        AtomicReference<Instant> lastSeen = new AtomicReference<>(Instant.now());
+        Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> {
+            Instant asked = Instant.now();
+            boolean removed = ShownApplication.members(kafka, APPLICATION).size() == 1;
+            if (!removed) {
+                lastSeen.set(asked);
+            }
+            return removed;
+        });
+        return lastSeen.get();
+    }
+
+    /** Returns for each task of a rebalance when its interruption began ({@code from}) or ended ({@code to}). */
+    private static Map<String, Instant> times(JsonNode rebalance, String field) {
+        Map<String, Instant> times = new TreeMap<>();
+        for (JsonNode interruption : rebalance.path("interruptions")) {
+            Instant time = Instant.parse(interruption.path(field).asText());
+            interruption.path("tasks").forEach(task -> times.put(task.asText(), time));
+        }
+        return times;
+    }
+
+    private static void assertTimes(Map<String, Instant> times, Set<String> tasks, Instant earliest, Instant latest) {
+        assertThat(tasks)
+                .isNotEmpty()
+                .allSatisfy(task -> assertThat(times.get(task))
+                        .as(task)
+                        .isBetween(earliest.truncatedTo(ChronoUnit.MILLIS), latest));
     }
 
     @Test
@@ -102,22 +148,31 @@ class ApplicationsIT {
                         APPLICATION,
                         Map.of("client.id", "victim"),
                         directory.resolve("app.log"))) {
-            Instant started = Instant.now();
-            StreamsApp closed = StreamsApp.start(stays.setup().withSetting("client.id", "leaver"));
-            try {
-                awaitSameAsBroker(kafka, 3);
-            } finally {
-                closed.close();
+            Set<String> tasksOfLeaver;
+            Instant closing;
+            try (StreamsApp leaver = StreamsApp.start(stays.setup().withSetting("client.id", "leaver"))) {
+                tasksOfLeaver = awaitSettledTasks(kafka, 3, "leaver");
+                closing = Instant.now();
             }
+            Instant closed = Instant.now();
             JsonNode left = awaitRebalance("left");
             assertThat(left.path("text").asText()).isEqualTo("leaver left.");
-            assertThat(longestStandstill(left)).isBetween(Duration.ofMillis(1), since(started));
-            awaitSameAsBroker(kafka, 2);
+            assertTimes(times(left, "from"), tasksOfLeaver, closing, closed.plus(IN_FLIGHT));
+            assertTimes(
+                    times(left, "to"),
+                    tasksOfLeaver,
+                    Collections.min(times(left, "from").values()).plusMillis(1),
+                    Instant.now());
 
+            // The tasks stand still from the last heartbeat on, and not only from the end of the session.
+            Set<String> tasksOfVictim = awaitSettledTasks(kafka, 2, "victim");
             killed.jvm().kill9();
+            Instant dead = Instant.now();
+            Instant stillMember = awaitRemoval(kafka);
             JsonNode timedOut = awaitRebalance("timed_out");
             assertThat(timedOut.path("text").asText()).startsWith("victim disappeared.");
-            assertThat(longestStandstill(timedOut)).isBetween(Duration.ofSeconds(5), since(started));
+            assertTimes(times(timedOut, "from"), tasksOfVictim, closing, dead.plus(IN_FLIGHT));
+            assertTimes(times(timedOut, "to"), tasksOfVictim, stillMember, Instant.now());
             awaitSameAsBroker(kafka, 1);
 
             stays.produce(100);

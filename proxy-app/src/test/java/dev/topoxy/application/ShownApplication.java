@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
+import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 
 /** An application as the API of one proxy shows it. */
 final class ShownApplication {
@@ -64,16 +65,21 @@ final class ShownApplication {
     /** Returns the active tasks of each member, as the broker reports them. */
     static Map<String, Set<String>> members(Admin kafka, String application) throws Exception {
         Map<String, Set<String>> members = new TreeMap<>();
-        StreamsGroupDescription group = Objects.requireNonNull(
-                kafka.describeStreamsGroups(List.of(application)).all().get().get(application));
-        group.members().forEach(member -> {
-            Set<String> tasks = new TreeSet<>();
-            member.assignment()
-                    .activeTasks()
-                    .forEach(each ->
-                            each.partitions().forEach(partition -> tasks.add(each.subtopologyId() + "_" + partition)));
-            members.put(member.memberId(), tasks);
-        });
+        describe(kafka, application).members().forEach(member -> members.put(member.memberId(), activeTasks(member)));
         return members;
+    }
+
+    static StreamsGroupDescription describe(Admin kafka, String application) throws Exception {
+        return Objects.requireNonNull(
+                kafka.describeStreamsGroups(List.of(application)).all().get().get(application));
+    }
+
+    static Set<String> activeTasks(StreamsGroupMemberDescription member) {
+        Set<String> tasks = new TreeSet<>();
+        member.assignment()
+                .activeTasks()
+                .forEach(each ->
+                        each.partitions().forEach(partition -> tasks.add(each.subtopologyId() + "_" + partition)));
+        return tasks;
     }
 }
