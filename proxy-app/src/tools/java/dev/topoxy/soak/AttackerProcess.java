@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.ParentWatch;
-import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ public final class AttackerProcess {
     private AttackerProcess() {}
 
     /** Runs each attack at least once, and repeats them for the given duration. Prints their outcomes. */
-    public static void run(Target target, List<Attack> attacks, Duration duration) throws IOException {
+    public static void run(Target target, List<Attack> attacks, Duration duration, Path log) throws IOException {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>(List.of("nice", "-n", "15", java.toString()));
         command.addAll(List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -36,8 +35,6 @@ public final class AttackerProcess {
         command.addAll(List.of(target.bootstrap(), target.admin(), target.largeTopic(), duration.toString()));
         attacks.forEach(attack -> command.add(attack.name()));
 
-        Path log = Workspace.target("it").resolve("attackers.log");
-        Files.deleteIfExists(log);
         try (ChildJvm attackers = ChildJvm.startScript("attackers", command, Map.of(), log)) {
             int exitCode = attackers.exitCode(duration.plus(OVERTIME).toSeconds());
             assertThat(exitCode).as(attackers.logTail()).isZero();

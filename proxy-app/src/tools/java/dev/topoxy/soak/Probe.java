@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 
@@ -21,22 +20,10 @@ final class Probe implements AutoCloseable {
      * @param failures number of failures by their reason
      * @param longestWait longest time without a success
      */
-    record Statistics(
-            String name,
-            int successes,
-            Map<String, Integer> failures,
-            double medianMs,
-            double p99Ms,
-            Duration longestWait) {
+    record Statistics(String name, Latencies latencies, Map<String, Integer> failures, Duration longestWait) {
 
-        /** Returns the latencies as multiples of those in another period. */
-        String comparedTo(Statistics other) {
-            return String.format(
-                    Locale.ROOT,
-                    "%-18s median %4.2f, 99%% %4.2f",
-                    name,
-                    medianMs / other.medianMs,
-                    p99Ms / other.p99Ms);
+        int successes() {
+            return latencies.count();
         }
 
         @Override
@@ -45,10 +32,10 @@ final class Probe implements AutoCloseable {
                     Locale.ROOT,
                     "%-18s median %6.1f ms, 99%% %7.1f ms, longest wait %6d ms, %d succeeded, failures: %s",
                     name,
-                    medianMs,
-                    p99Ms,
+                    latencies.medianMs(),
+                    latencies.p99Ms(),
                     longestWait.toMillis(),
-                    successes,
+                    successes(),
                     failures);
         }
     }
@@ -108,24 +95,12 @@ final class Probe implements AutoCloseable {
     /** Returns the statistics since the last call. */
     synchronized Statistics statistics() {
         endWait();
-        long[] sorted = nanos.build().sorted().toArray();
-        Statistics statistics = new Statistics(
-                name,
-                sorted.length,
-                failures,
-                quantileMs(sorted, 0.5),
-                quantileMs(sorted, 0.99),
-                Duration.ofNanos(longestWait));
+        Statistics statistics =
+                new Statistics(name, new Latencies(nanos.build()), failures, Duration.ofNanos(longestWait));
         nanos = LongStream.builder();
         failures = new TreeMap<>();
         longestWait = 0;
         return statistics;
-    }
-
-    private static double quantileMs(long[] sorted, double quantile) {
-        return sorted.length == 0
-                ? Double.NaN
-                : sorted[(int) (quantile * sorted.length)] / (double) TimeUnit.MILLISECONDS.toNanos(1);
     }
 
     @Override
