@@ -34,6 +34,8 @@
         <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
+        <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
+        <test.long.forks>4</test.long.forks>
 
         <!-- Fuzz targets find leaks with a separate allocator that counts buffers exactly. -->
         <fuzz.jvm.args>-Dio.netty.leakDetection.level=disabled -Xmx1g</fuzz.jvm.args>
@@ -392,7 +394,7 @@
                     <version>3.5.4</version>
                     <configuration>
                         <forkCount>${test.forks}</forkCount>
-                        <argLine>${test.jvm.args} ${test.jit.args} -Dtest.fork=${surefire.forkNumber}</argLine>
+                        <argLine>${test.jvm.args} ${test.jit.args}</argLine>
                         <trimStackTrace>false</trimStackTrace>
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
@@ -542,9 +544,8 @@
                                         <reportNameSuffix>fuzz</reportNameSuffix>
                                         <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                                         <!-- Each JVM fuzzes one target. The target defines the duration. -->
-                                        <forkCount>1</forkCount>
                                         <reuseForks>false</reuseForks>
-                                        <argLine>${fuzz.jvm.args}</argLine>
+                                        <argLine>${fuzz.jvm.args} ${test.jit.args}</argLine>
                                         <environmentVariables>
                                             <JAZZER_FUZZ>1</JAZZER_FUZZ>
                                         </environmentVariables>

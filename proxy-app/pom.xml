@@ -178,6 +178,17 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <!-- The scripts that start the tools read this file. -->
+                        <id>tools-classpath</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.build.directory}/test.classpath</outputFile>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>native-libraries</id>
                         <phase>prepare-package</phase>
                         <goals>
@@ -293,6 +304,8 @@
                 <configuration>
                     <!-- The tests in one JVM share brokers. -->
                     <reuseForks>true</reuseForks>
+                    <!-- The same order on every machine. The slowest classes, those of deploy, start early. -->
+                    <runOrder>alphabetical</runOrder>
                     <systemPropertyVariables>
                         <topoxy.distribution>${project.build.directory}/topoxy</topoxy.distribution>
                         <logback.configurationFile>logback-test.xml</logback.configurationFile>
@@ -334,6 +347,7 @@
                                     <groups>long</groups>
                                     <excludedGroups>exclusive</excludedGroups>
                                     <reportNameSuffix>long</reportNameSuffix>
+                                    <forkCount>${test.long.forks}</forkCount>
                                 </configuration>
                             </execution>
                             <execution>
@@ -346,7 +360,7 @@
                                     <!-- An empty value would be replaced by the property of this name. -->
                                     <excludedGroups>none()</excludedGroups>
                                     <reportNameSuffix>exclusive</reportNameSuffix>
-                                    <!-- These tests need the whole machine and both compilers, or fixed ports. -->
+                                    <!-- These tests need the whole machine and both compilers. -->
                                     <forkCount>1</forkCount>
                                     <argLine>${test.jvm.args}</argLine>
                                 </configuration>

@@ -30,8 +30,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the documented commands with the distribution, a broker and a Streams application, on the default ports. */
-@Tag("exclusive")
+/**
+ * Runs the documented commands with the distribution, a broker and a Streams application. No other test may use Topoxy's
+ * default ports, because this one does.
+ */
+@Tag("long")
 class CommandsIT {
 
     private static final String PLAINTEXT_LISTENER = "OPEN";

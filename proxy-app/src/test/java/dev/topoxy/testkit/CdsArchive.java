@@ -29,9 +29,13 @@ final class CdsArchive {
         return new CdsArchive(archive, directory.resolve(name + "-" + key + "." + System.nanoTime() + ".new"));
     }
 
+    boolean exists() {
+        return Files.exists(archive);
+    }
+
     /** Returns the JVM arguments that use the archive, or that write one when the JVM exits. */
     List<String> jvmArgs() {
-        return Files.exists(archive)
+        return exists()
                 ? List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off", "-Xlog:cds+dynamic=off")
                 : List.of("-XX:ArchiveClassesAtExit=" + fresh, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }

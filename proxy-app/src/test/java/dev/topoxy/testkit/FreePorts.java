@@ -1,10 +1,13 @@
 package dev.topoxy.testkit;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -13,15 +16,31 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class FreePorts {
 
-    /** Maven runs tests in two JVMs. Each has a separate range, because ports are bound some time after the check. */
-    private static final int RANGE = 6_000;
+    private static final int LOWEST = 20_000;
+    private static final int RANGES = 4;
+    private static final int RANGE = 3_000;
 
-    private static final int FIRST = 20_000 + RANGE * (Integer.getInteger("test.fork", 0) % 2);
+    /** Keeps other JVMs out of this one's range, because ports are bound some time after the check. */
+    private static final Optional<DatagramSocket> CLAIM = claimRange();
+
+    private static final int FIRST = CLAIM.map(DatagramSocket::getLocalPort).orElse(LOWEST);
     private static final int LAST = FIRST + RANGE;
 
     private static int next = ThreadLocalRandom.current().nextInt(FIRST, LAST);
 
     private FreePorts() {}
+
+    /** Binds the first UDP port of a range until the JVM exits. If all ranges are claimed, JVMs have to share one. */
+    private static Optional<DatagramSocket> claimRange() {
+        for (int range = 0; range < RANGES; range++) {
+            try {
+                return Optional.of(new DatagramSocket(LOWEST + range * RANGE, InetAddress.getLoopbackAddress()));
+            } catch (SocketException e) {
+                // Another JVM has this range.
+            }
+        }
+        return Optional.empty();
+    }
 
     public static int one() {
         return consecutive(1);

@@ -100,6 +100,15 @@ public final class KafkaBroker {
         archive.ifPresent(CdsArchive::keep);
     }
 
+    /** Ends a broker whose data is no longer needed. It only shuts down if that writes a missing CDS archive. */
+    void discard() {
+        if (archive.filter(CdsArchive::exists).isPresent()) {
+            kill9();
+        } else {
+            stop();
+        }
+    }
+
     /** Kills the broker without a shutdown. */
     public void kill9() {
         jvm.ifPresent(ChildJvm::kill9);

@@ -173,11 +173,11 @@ public final class KafkaCluster implements AutoCloseable {
         return brokers.stream().map(KafkaBroker::logTail).collect(Collectors.joining("\n"));
     }
 
-    /** Stops a single broker gracefully. Kills several brokers, because the last one might wait for its quorum. */
+    /** Ends the brokers. Several brokers are always killed, because the last one might wait for its quorum. */
     @Override
     public void close() {
         if (brokers.size() == 1) {
-            broker().stop();
+            broker().discard();
         } else {
             brokers.forEach(KafkaBroker::kill9);
         }

@@ -51,7 +51,6 @@ public final class SharedBrokers {
         stopAllBut(0);
     }
 
-    /** Stops brokers gracefully, because only then do they write CDS archives. */
     private static synchronized void stopAllBut(int kept) {
         Iterator<KafkaCluster> clusters = RUNNING.values().iterator();
         while (RUNNING.size() > kept) {
