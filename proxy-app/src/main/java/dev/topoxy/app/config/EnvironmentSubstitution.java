@@ -1,6 +1,7 @@
 package dev.topoxy.app.config;
 
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -8,6 +9,7 @@ import java.util.regex.Pattern;
  * first, so the content of a variable is never interpreted as YAML.
  */
 final class EnvironmentSubstitution {
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\{([^}]*)(}?)");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     private final Map<String, String> environment;
@@ -23,24 +25,12 @@ final class EnvironmentSubstitution {
      *     does not contain the value, which may be a password
      */
     String apply(String text) {
-        StringBuilder out = new StringBuilder(text.length());
-        int at = 0;
-        while (at < text.length()) {
-            if (text.startsWith("$$", at)) {
-                out.append('$');
-                at += 2;
-            } else if (text.startsWith("${", at)) {
-                int end = text.indexOf('}', at);
-                if (end < 0) {
-                    throw new IllegalArgumentException("'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
-                }
-                out.append(value(text.substring(at + 2, end)));
-                at = end + 1;
-            } else {
-                out.append(text.charAt(at++));
+        return REFERENCE.matcher(text).replaceAll(found -> {
+            if (found.group(1) != null && found.group(2).isEmpty()) {
+                throw new IllegalArgumentException("'${' has no closing '}': use ${NAME}, or $$ for a dollar sign");
             }
-        }
-        return out.toString();
+            return Matcher.quoteReplacement(found.group(1) == null ? "$" : value(found.group(1)));
+        });
     }
 
     private String value(String reference) {

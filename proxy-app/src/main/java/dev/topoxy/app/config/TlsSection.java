@@ -25,12 +25,6 @@ final class TlsSection {
 
     private static final Duration EXPIRES_SOON = Duration.ofDays(14);
 
-    /** Verification of the host name in the certificate of a broker. */
-    private enum HostnameCheck {
-        HTTPS,
-        NONE
-    }
-
     private static final ConfigKey<Path> KEYSTORE = ConfigKey.optional(
             "ssl.keystore.location",
             Types.FILE,
@@ -72,7 +66,7 @@ final class TlsSection {
             "ssl.truststore.password.file", Types.FILE, "none", "File that contains the password of the truststore.");
     private static final ConfigKey<List<String>> PROTOCOLS = ConfigKey.of(
             "ssl.enabled.protocols",
-            new ListOf<>(new Single<>("one of TLSv1.2, TLSv1.3", TlsSection::protocol)),
+            new ListOf<>(Types.oneOf(TlsSettings.DEFAULT_PROTOCOLS, word -> word)),
             String.join(",", TlsSettings.DEFAULT_PROTOCOLS),
             "Enabled TLS versions.");
     private static final ConfigKey<List<String>> CIPHER_SUITES = ConfigKey.optional(
@@ -90,9 +84,9 @@ final class TlsSection {
             new Single<>("rules", TlsSection::mappingRules),
             ServerTlsSettings.DEFAULT_PRINCIPAL_MAPPING_RULES,
             "Rules that map the name in a client certificate to a user name, in Kafka's syntax.");
-    private static final ConfigKey<HostnameCheck> HOSTNAME_CHECK = ConfigKey.of(
+    private static final ConfigKey<String> HOSTNAME_CHECK = ConfigKey.of(
             "ssl.endpoint.identification.algorithm",
-            Types.oneOf(HostnameCheck.class),
+            Types.oneOf(List.of("https", "none"), word -> word),
             "https",
             "Verification of the host name in a broker's certificate. `none` disables it, so that any certificate"
                     + " of a trusted CA is accepted.");
@@ -131,14 +125,6 @@ final class TlsSection {
                 CIPHER_SUITES));
         keys.addAll(List.of(more));
         return new Section(path, help, keys, List.of());
-    }
-
-    private static String protocol(String text) {
-        if (!TlsSettings.DEFAULT_PROTOCOLS.contains(text)) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is invalid: use one of " + String.join(", ", TlsSettings.DEFAULT_PROTOCOLS));
-        }
-        return text;
     }
 
     private static String mappingRules(String text) {
@@ -187,8 +173,8 @@ final class TlsSection {
 
     /** Reads the settings for connections to brokers. */
     static BrokerTlsSettings readBroker(SectionReader tls) {
-        BrokerTlsSettings settings =
-                new BrokerTlsSettings(common(tls), tls.getOrDefault(HOSTNAME_CHECK) == HostnameCheck.HTTPS);
+        BrokerTlsSettings settings = new BrokerTlsSettings(
+                common(tls), !tls.getOrDefault(HOSTNAME_CHECK).equals("none"));
         checkFiles(tls, settings.tls(), () -> BrokerTls.checkFiles(settings));
         return settings;
     }

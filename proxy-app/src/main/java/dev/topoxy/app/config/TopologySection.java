@@ -89,12 +89,7 @@ final class TopologySection {
             "Settings that are passed to the plugin. For the settings of the built-in stores, see "
                     + "[stores.md](stores.md).");
 
-    private static final Single<String> NAMESPACE_TYPE = new Single<>("text", text -> {
-        if (text.isBlank()) {
-            throw new IllegalArgumentException("is empty: specify a namespace such as kafka://broker1:9092");
-        }
-        return text;
-    });
+    private static final Single<String> NAMESPACE_TYPE = Types.nonEmpty("a namespace such as kafka://broker1:9092");
 
     private static final ConfigKey<URI> URL = ConfigKey.required(
             "url",

@@ -24,15 +24,9 @@ final class Types {
 
     static final Single<String> TEXT = new Single<>("text", text -> text);
 
-    static final Single<String> NON_EMPTY_TEXT =
-            matching("text", Pattern.compile("(?s).+"), "is empty: specify a value");
+    static final Single<String> NON_EMPTY_TEXT = nonEmpty("a value");
 
-    static final Single<String> SECRET = new Single<>("text", text -> {
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("is empty: specify the password, or remove the key");
-        }
-        return text;
-    });
+    static final Single<String> SECRET = nonEmpty("the password, or remove the key");
 
     /** A bearer token. Messages do not repeat the value, because it is a secret. */
     static final Single<String> TOKEN = new Single<>("text", text -> {
@@ -101,6 +95,16 @@ final class Types {
         });
     }
 
+    /** Returns the type of text that is not empty. The message for empty text asks for {@code expected}. */
+    static Single<String> nonEmpty(String expected) {
+        return new Single<>("text", text -> {
+            if (text.isEmpty()) {
+                throw new IllegalArgumentException("is empty: specify " + expected);
+            }
+            return text;
+        });
+    }
+
     static Single<Integer> integer(String what, int min, int max) {
         return new Single<>("a number from " + min + " to " + max, text -> number(text, what, min, max));
     }
@@ -112,14 +116,14 @@ final class Types {
     }
 
     static <E extends Enum<E>> Single<E> oneOf(Class<E> type) {
-        return oneOf(type, constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        return oneOf(
+                List.of(type.getEnumConstants()),
+                constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
 
-    static <E extends Enum<E>> Single<E> oneOf(Class<E> type, Function<E, String> word) {
-        Map<String, E> words = new LinkedHashMap<>();
-        for (E constant : type.getEnumConstants()) {
-            words.put(word.apply(constant), constant);
-        }
+    static <T> Single<T> oneOf(List<T> values, Function<T, String> word) {
+        Map<String, T> words = new LinkedHashMap<>();
+        values.forEach(value -> words.put(word.apply(value), value));
         String choice = String.join(", ", words.keySet());
         return new Single<>(
                 "one of " + choice,

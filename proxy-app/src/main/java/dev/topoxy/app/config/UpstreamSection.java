@@ -20,19 +20,7 @@ import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
  */
 final class UpstreamSection {
 
-    /** The SASL mechanisms that the proxy supports for its login. */
-    private enum Mechanism {
-        PLAIN("PLAIN"),
-        SCRAM_SHA_256("SCRAM-SHA-256"),
-        SCRAM_SHA_512("SCRAM-SHA-512"),
-        OAUTHBEARER("OAUTHBEARER");
-
-        final String saslName;
-
-        Mechanism(String saslName) {
-            this.saslName = saslName;
-        }
-    }
+    private static final String OAUTHBEARER = "OAUTHBEARER";
 
     private static final ConfigKey<Boolean> SEND_PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol.send",
@@ -41,9 +29,9 @@ final class UpstreamSection {
             "Whether to send a PROXY protocol header (version 2) with the client's address at the start of each "
                     + "broker connection. Kafka brokers do not support it, but a load balancer in front of them may.");
 
-    private static final ConfigKey<Mechanism> MECHANISM = ConfigKey.required(
+    private static final ConfigKey<String> MECHANISM = ConfigKey.required(
             "sasl.mechanism",
-            Types.oneOf(Mechanism.class, mechanism -> mechanism.saslName),
+            Types.oneOf(List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", OAUTHBEARER), word -> word),
             "SASL mechanism of the proxy's login.");
     private static final ConfigKey<String> USERNAME =
             ConfigKey.optional("sasl.username", Types.NON_EMPTY_TEXT, "none", "User name for PLAIN and SCRAM.");
@@ -132,18 +120,18 @@ final class UpstreamSection {
     private static Optional<LoginSettings> login(SectionReader sasl, Optional<Path> pluginsDirectory) {
         Optional<Secret> password = sasl.secret(PASSWORD, PASSWORD_FILE);
         Optional<Secret> clientSecret = sasl.secret(CLIENT_SECRET, CLIENT_SECRET_FILE);
-        Optional<Mechanism> configured = sasl.get(MECHANISM);
+        Optional<String> configured = sasl.get(MECHANISM);
         if (configured.isEmpty()) {
             return Optional.empty();
         }
-        Mechanism mechanism = configured.get();
+        String mechanism = configured.get();
         if (sasl.has(CALLBACK_HANDLER)) {
             return callbackHandler(sasl, mechanism, pluginsDirectory);
         }
         if (sasl.has(JAAS_CONFIG)) {
             sasl.error(JAAS_CONFIG, "requires " + CALLBACK_HANDLER.name() + ": set that, or remove this setting");
         }
-        if (mechanism == Mechanism.OAUTHBEARER) {
+        if (mechanism.equals(OAUTHBEARER)) {
             require(sasl, mechanism, TOKEN_ENDPOINT);
             require(sasl, mechanism, CLIENT_ID);
             requireSecret(sasl, mechanism, CLIENT_SECRET, CLIENT_SECRET_FILE);
@@ -155,24 +143,24 @@ final class UpstreamSection {
         require(sasl, mechanism, USERNAME);
         requireSecret(sasl, mechanism, PASSWORD, PASSWORD_FILE);
         return sasl.get(USERNAME)
-                .flatMap(user -> password.map(secret -> new LoginSettings.Password(mechanism.saslName, user, secret)));
+                .flatMap(user -> password.map(secret -> new LoginSettings.Password(mechanism, user, secret)));
     }
 
-    private static void require(SectionReader sasl, Mechanism mechanism, ConfigKey<?> key) {
+    private static void require(SectionReader sasl, String mechanism, ConfigKey<?> key) {
         if (!sasl.has(key)) {
-            sasl.error(mechanism.saslName + " needs " + key.name() + ": set it");
+            sasl.error(mechanism + " needs " + key.name() + ": set it");
         }
     }
 
-    private static void requireSecret(SectionReader sasl, Mechanism mechanism, ConfigKey<?> text, ConfigKey<?> file) {
+    private static void requireSecret(SectionReader sasl, String mechanism, ConfigKey<?> text, ConfigKey<?> file) {
         if (!sasl.has(text) && !sasl.has(file)) {
-            sasl.error(mechanism.saslName + " needs " + text.name() + ": set it, or " + file.name());
+            sasl.error(mechanism + " needs " + text.name() + ": set it, or " + file.name());
         }
     }
 
     private static Optional<LoginSettings> callbackHandler(
-            SectionReader sasl, Mechanism mechanism, Optional<Path> pluginsDirectory) {
-        if (mechanism != Mechanism.OAUTHBEARER || sasl.has(TOKEN_ENDPOINT)) {
+            SectionReader sasl, String mechanism, Optional<Path> pluginsDirectory) {
+        if (!mechanism.equals(OAUTHBEARER) || sasl.has(TOKEN_ENDPOINT)) {
             sasl.error(
                     CALLBACK_HANDLER,
                     "requires sasl.mechanism OAUTHBEARER and cannot be combined with " + TOKEN_ENDPOINT.name()

@@ -6,10 +6,11 @@ import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -107,14 +108,10 @@ final class CdsTrainingRun {
             admin.setSoTimeout(TIMEOUT_MS);
             String request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\n\r\n";
             admin.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            InputStream in = admin.getInputStream();
-            String head = "";
-            while (!head.endsWith("\r\n\r\n")) {
-                int next = in.read();
-                if (next < 0) {
-                    throw new EOFException("no response to " + path);
-                }
-                head += (char) next;
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(admin.getInputStream(), StandardCharsets.UTF_8));
+            if (in.lines().noneMatch(String::isEmpty)) {
+                throw new EOFException("no response to " + path);
             }
             in.read();
         }

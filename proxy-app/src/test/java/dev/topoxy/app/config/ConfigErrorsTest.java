@@ -83,7 +83,7 @@ class ConfigErrorsTest {
                                 sasl.jaas.config: Module required;
                         """))
                 .containsExactly(
-                        "6:24: clusters[0].upstream.sasl.sasl.username: '' is empty: specify a value",
+                        "6:24: clusters[0].upstream.sasl.sasl.username: is empty: specify a value",
                         "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
                                 + " set that, or remove this setting");
     }
