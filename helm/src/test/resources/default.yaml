@@ -160,9 +160,6 @@ spec:
           imagePullPolicy: IfNotPresent
           command:
             - java
-            - -Xms16m
-            - -Xmx64m
-            - -XX:MaxDirectMemorySize=256m
             - "@topoxy"
           env:
             - name: TOPOXY_CONFIG
@@ -230,7 +227,7 @@ spec:
             failureThreshold: 6
           resources:
             limits:
-              memory: 512Mi
+              memory: 1536Mi
             requests:
               cpu: 100m
               memory: 256Mi

@@ -3,6 +3,7 @@ package dev.topoxy.description;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.FastHeartbeatBroker;
+import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
@@ -43,8 +44,12 @@ class MaxBytesIT {
     @BeforeAll
     static void start() {
         cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
-        proxy = ProxyProcess.inFrontOf(
-                cluster.bootstrap(), Workspace.target("logs").resolve("max-bytes-proxy.log"));
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        proxy = ProxyProcess.start(
+                List.of("--bootstrap-servers", cluster.bootstrap(), "--listen", listen),
+                ProxyProcess.SMALL_HEAP,
+                listen,
+                Workspace.target("logs").resolve("max-bytes-proxy.log"));
     }
 
     @AfterAll

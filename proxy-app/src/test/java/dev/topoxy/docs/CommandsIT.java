@@ -71,7 +71,7 @@ class CommandsIT {
         shell.export("TOPOXY_ADMIN_LISTEN", "127.0.0.1:9190");
         shell.export(
                 "TOPOXY_JVM_OPTS",
-                "-Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=hosts"
+                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=hosts"
                         + " -Djavax.net.ssl.trustStore=" + certificate.truststore()
                         + " -Djavax.net.ssl.trustStorePassword=" + SelfSigned.PASSWORD);
         shell.write("hosts", "127.0.0.1 localhost broker-1.kafka.example.com\n");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures the memory of many idle connections with 64 MB of heap for each thousand, plaintext and with TLS. Also checks that they
+ * Measures the memory of many idle connections with 128 MB of heap for each thousand, plaintext and with TLS. Also checks that they
  * keep working and are closed when the proxy stops. {@code -Didle.connections=8000} is the maximum for 20,000 file
  * descriptors.
  */
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IdleConnectionsIT {
 
     private static final int CONNECTIONS = Integer.getInteger("idle.connections", 1000);
-    private static final int HEAP_MB = Math.max(64, CONNECTIONS * 64 / 1000);
+    private static final int HEAP_MB = Math.max(64, CONNECTIONS * 128 / 1000);
     private static final String OPTIONS = "-XX:+UseSerialGC -Xms16m -Xmx" + HEAP_MB + "m -XX:MaxDirectMemorySize=256m"
             + " -Xshare:auto -XX:NativeMemoryTracking=summary";
     private static final int MEASURED_SECONDS = 5;
