@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
@@ -15,7 +16,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class GroupRegistryTest {
@@ -143,6 +148,41 @@ class GroupRegistryTest {
     }
 
     @Test
+    void three_hundred_groups_with_five_members_each_fit_into_their_share_of_a_heap_of_512_mb() {
+        HeapShare gateway = HeapShare.ofBytes((512L << 20) / 20);
+        GroupRegistry groups = new GroupRegistry(gateway, now::get);
+        StreamsGroupHeartbeatResponseData assigned = new StreamsGroupHeartbeatResponseData().setMemberEpoch(1);
+
+        for (int i = 0; i < 1_500; i++) {
+            StreamsGroupHeartbeatRequestData join = new StreamsGroupHeartbeatRequestData()
+                    .setGroupId("application-" + (i / 5))
+                    .setMemberId(Uuid.randomUuid().toString())
+                    .setProcessId(Uuid.randomUuid().toString());
+            assigned.setActiveTasks(List.of(new StreamsGroupHeartbeatResponseData.TaskIds()
+                    .setSubtopologyId("0")
+                    .setPartitions(IntStream.range(10 * i, 10 * i + 10).boxed().toList())));
+            Heartbeats.observe(groups, join, assigned, TestClient.ALICE);
+            groups.instances().of(join, "thread");
+        }
+
+        assertThat(groups.view())
+                .hasSize(300)
+                .allSatisfy(group -> assertThat(group.members()).isEqualTo(5));
+        assertThat(gateway.used()).isLessThan(gateway.capacity() / 4);
+    }
+
+    @Test
+    void a_heartbeat_that_is_rejected_on_another_connection_does_not_remove_the_member() {
+        accept("c1", "g", "m");
+
+        registry.record(new MemberEvent.Rejected(origin("c2", "g", "m"), Errors.FENCED_MEMBER_EPOCH));
+        assertThat(registry.hasMembers("g")).isTrue();
+
+        registry.record(new MemberEvent.Rejected(origin("c1", "g", "m"), Errors.FENCED_MEMBER_EPOCH));
+        assertThat(registry.hasMembers("g")).isFalse();
+    }
+
+    @Test
     void a_deleted_group_is_unknown() {
         registry.learn(version("g", 1));
         registry.forget("g");
@@ -152,8 +192,11 @@ class GroupRegistryTest {
     }
 
     private void accept(String connection, String groupId, String memberId) {
-        registry.record(MemberEvent.Accepted.alive(
-                new MemberEvent.Origin(groupId, memberId, new ConnectionId(connection), TestClient.ALICE), 1));
+        registry.record(MemberEvent.Accepted.alive(origin(connection, groupId, memberId), 1));
+    }
+
+    private static MemberEvent.Origin origin(String connection, String groupId, String memberId) {
+        return new MemberEvent.Origin(groupId, memberId, new ConnectionId(connection), TestClient.ALICE);
     }
 
     private static TopologyVersion version(String groupId, long id) {
