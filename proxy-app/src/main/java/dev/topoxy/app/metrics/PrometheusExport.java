@@ -162,7 +162,7 @@ public final class PrometheusExport {
             out.append("# HELP " + family.metric + " " + family.help + "\n");
             out.append("# TYPE " + family.metric + " " + type + "\n");
             for (Applications cluster : clusters) {
-                List<String> groups = new ArrayList<>(cluster.metrics().groupIds());
+                List<String> groups = new ArrayList<>(cluster.metrics().groupIdsForExport());
                 groups.sort(null);
                 for (String group : groups) {
                     family.values

@@ -27,10 +27,12 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final Optional<TelemetryFilters> telemetry;
     private final Feature features;
     private final Fleet fleet;
+    private final FleetExchange fleetExchange;
     private final Optional<Applications> applications;
     private final List<MetricSource> metrics = new ArrayList<>();
 
@@ -81,7 +84,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             store.ifPresent(TopologyDescriptionService::close);
             throw e;
         }
-        fleet = startFleet(groups);
+        Duration interval =
+                config.telemetry().map(TelemetrySettings::interval).orElse(TelemetrySettings.DEFAULT_INTERVAL);
+        fleet = new Fleet(groups, interval, heap.groups(), System::nanoTime);
+        fleetExchange = startFleetExchange();
         features = attach(groups, descriptions);
         Optional<TopologyHistory> history = store.flatMap(TopologyDescriptionService::history);
         GroupCatalog catalog = new GroupCatalog(
@@ -148,11 +154,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         register(new TelemetryMetrics(config.name()))));
     }
 
-    private Fleet startFleet(GroupRegistry groups) {
-        Fleet created = new Fleet(
-                groups,
+    private FleetExchange startFleetExchange() {
+        FleetExchange created = new FleetExchange(
+                fleet,
                 telemetry.map(TelemetryFilters::exchange),
-                config.telemetry().map(TelemetrySettings::interval).orElse(TelemetrySettings.DEFAULT_INTERVAL),
                 heap.telemetry(),
                 System::nanoTime,
                 InstantSource.system());
@@ -219,7 +224,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     @Override
     public void close() {
         health.remove(storeCondition());
-        fleet.close();
+        fleetExchange.close();
         telemetry.ifPresent(TelemetryFilters::close);
         store.ifPresent(TopologyDescriptionService::close);
     }

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.fleet;
 
-import dev.topoxy.core.limit.BoundedInput;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Rebalance;
@@ -8,11 +7,9 @@ import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.group.Tasks;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -21,103 +18,80 @@ import java.util.OptionalInt;
  * Writes and reads what a proxy knows about the members of a group, so that other proxies can show it. The times of a
  * member's heartbeats are relative, because they are compared between proxies and their clocks may differ.
  */
-public final class MembershipCodec {
-
-    private static final int BYTES_PER_REBALANCE = 200;
-    private static final int BYTES_PER_INTERRUPTION = 150;
+final class MembershipCodec {
 
     private MembershipCodec() {}
 
-    /** Reads an element of a list. */
-    @FunctionalInterface
-    private interface Reader<T> {
-        T read() throws IOException;
-    }
-
-    /** Writes a membership. */
-    public static void write(Membership membership, Instant now, DataOutput out) throws IOException {
-        for (Member member : membership.members()) {
-            out.writeBoolean(true);
-            write(member, now, out);
-        }
-        out.writeBoolean(false);
-        for (Rebalance rebalance : membership.rebalances()) {
-            out.writeBoolean(true);
-            write(rebalance, out);
-        }
-        out.writeBoolean(false);
+    static void write(Membership membership, Instant now, MessageOutput out) throws IOException {
+        out.writeList(membership.members(), member -> write(member, now, out));
+        out.writeList(membership.rebalances(), rebalance -> write(rebalance, out));
         out.writeInt(membership.processes().orElse(-1));
     }
 
-    /** Reads a membership. */
-    public static Membership read(BoundedInput in, Instant now) throws IOException {
-        List<Member> members = readList(in, () -> readMember(in, now));
-        List<Rebalance> rebalances = readList(in, () -> readRebalance(in, now));
+    static Membership read(MessageInput in, Instant now) throws IOException {
+        List<Member> members = in.readList(() -> readMember(in, now));
+        List<Rebalance> rebalances = in.readList(() -> readRebalance(in, now));
         int processes = in.readInt();
         return new Membership(members, rebalances, processes < 0 ? OptionalInt.empty() : OptionalInt.of(processes));
     }
 
-    private static void write(Member member, Instant now, DataOutput out) throws IOException {
+    private static void write(Member member, Instant now, MessageOutput out) throws IOException {
         out.writeUTF(member.id());
         out.writeUTF(member.clientId());
         out.writeUTF(member.address());
-        write(member.processId(), out);
-        write(member.instanceId(), out);
+        out.writeOptionalText(member.processId());
+        out.writeOptionalText(member.instanceId());
         out.writeLong(Duration.between(member.lastSeen(), now).toMillis());
         out.writeLong(Duration.between(member.tasksChanged(), now).toMillis());
         out.writeBoolean(member.tasks().isPresent());
         if (member.tasks().isPresent()) {
-            write(member.tasks().get().active(), out);
-            write(member.tasks().get().standby(), out);
-            write(member.tasks().get().warmup(), out);
+            out.writeList(member.tasks().get().active(), out::writeUTF);
+            out.writeList(member.tasks().get().standby(), out::writeUTF);
+            out.writeList(member.tasks().get().warmup(), out::writeUTF);
         }
     }
 
-    private static Member readMember(BoundedInput in, Instant now) throws IOException {
-        in.allocate(BYTES_PER_REBALANCE);
+    private static Member readMember(MessageInput in, Instant now) throws IOException {
         return new Member(
                 in.readText(),
                 in.readText(),
                 in.readText(),
-                readOptionalText(in),
-                readOptionalText(in),
+                in.readOptionalText(),
+                in.readOptionalText(),
                 past(now.toEpochMilli() - in.readLong(), now),
                 past(now.toEpochMilli() - in.readLong(), now),
                 in.readBoolean()
-                        ? Optional.of(new Tasks(readTexts(in), readTexts(in), readTexts(in)))
+                        ? Optional.of(new Tasks(
+                                in.readList(in::readText), in.readList(in::readText), in.readList(in::readText)))
                         : Optional.empty());
     }
 
-    private static void write(Rebalance rebalance, DataOutput out) throws IOException {
+    private static void write(Rebalance rebalance, MessageOutput out) throws IOException {
         out.writeInt(rebalance.number());
         out.writeLong(rebalance.time().toEpochMilli());
         out.writeUTF(rebalance.cause().name());
-        write(rebalance.members(), out);
-        write(rebalance.instances(), out);
-        for (Interruption interruption : rebalance.interruptions()) {
-            out.writeBoolean(true);
-            write(interruption.tasks(), out);
+        out.writeList(rebalance.members(), out::writeUTF);
+        out.writeList(rebalance.instances(), out::writeUTF);
+        out.writeList(rebalance.interruptions(), interruption -> {
+            out.writeList(interruption.tasks(), out::writeUTF);
             out.writeLong(interruption.from().toEpochMilli());
             out.writeLong(interruption.to().map(Instant::toEpochMilli).orElse(-1L));
             out.writeUTF(interruption.reason().name());
-        }
-        out.writeBoolean(false);
+        });
     }
 
-    private static Rebalance readRebalance(BoundedInput in, Instant now) throws IOException {
-        in.allocate(BYTES_PER_REBALANCE);
+    private static Rebalance readRebalance(MessageInput in, Instant now) throws IOException {
         return new Rebalance(
                 in.readInt(),
                 past(in.readLong(), now),
                 Cause.valueOf(in.readText()),
-                readTexts(in),
-                readTexts(in),
-                readList(in, () -> readInterruption(in, now)));
+                in.readList(in::readText),
+                in.readList(in::readText),
+                in.readList(() -> readInterruption(in, now)));
     }
 
-    private static Interruption readInterruption(BoundedInput in, Instant now) throws IOException {
-        in.allocate(BYTES_PER_INTERRUPTION);
-        List<String> tasks = readTexts(in);
+    private static Interruption readInterruption(MessageInput in, Instant now) throws IOException {
+        List<String> tasks = in.readList(in::readText);
         Instant from = past(in.readLong(), now);
         long to = in.readLong();
         return new Interruption(
@@ -127,37 +101,5 @@ public final class MembershipCodec {
     /** Returns a time between 1970 and now, so that durations cannot overflow. */
     private static Instant past(long epochMillis, Instant now) {
         return Instant.ofEpochMilli(Math.max(0, Math.min(epochMillis, now.toEpochMilli())));
-    }
-
-    private static void write(Optional<String> text, DataOutput out) throws IOException {
-        out.writeBoolean(text.isPresent());
-        if (text.isPresent()) {
-            out.writeUTF(text.get());
-        }
-    }
-
-    private static Optional<String> readOptionalText(BoundedInput in) throws IOException {
-        return in.readBoolean() ? Optional.of(in.readText()) : Optional.empty();
-    }
-
-    private static void write(List<String> texts, DataOutput out) throws IOException {
-        for (String text : texts) {
-            out.writeBoolean(true);
-            out.writeUTF(text);
-        }
-        out.writeBoolean(false);
-    }
-
-    private static List<String> readTexts(BoundedInput in) throws IOException {
-        return readList(in, in::readText);
-    }
-
-    /** Reads a list that has no length prefix, because a forged length could cause a large allocation. */
-    private static <T> List<T> readList(BoundedInput in, Reader<T> element) throws IOException {
-        List<T> list = new ArrayList<>();
-        while (in.readBoolean()) {
-            list.add(element.read());
-        }
-        return list;
     }
 }

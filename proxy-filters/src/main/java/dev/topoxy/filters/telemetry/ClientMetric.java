@@ -1,14 +1,16 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The client metrics that live metrics are made of. Clients record all of them by default. */
-enum ClientMetric {
+public enum ClientMetric {
     RECORDS_CONSUMED("stream.topic.records.consumed.total"),
     BYTES_CONSUMED("stream.topic.bytes.consumed.total"),
     RECORDS_PRODUCED("stream.topic.records.produced.total"),
@@ -43,12 +45,30 @@ enum ClientMetric {
     }
 
     /** Returns the name, as clients send it. */
-    String fullName() {
+    public String fullName() {
         return fullName;
     }
 
+    /** Returns whether the metric counts up, so that it has a rate. */
+    boolean isTotal() {
+        return this == RECORDS_DROPPED || direction().isPresent();
+    }
+
+    /** Returns the direction of the records or bytes that the metric counts, or empty if it is not about a flow. */
+    Optional<Direction> direction() {
+        return switch (this) {
+            case RECORDS_CONSUMED, BYTES_CONSUMED, RECORDS_FETCHED, BYTES_FETCHED -> Optional.of(Direction.CONSUMED);
+            case RECORDS_PRODUCED, BYTES_PRODUCED -> Optional.of(Direction.PRODUCED);
+            default -> Optional.empty();
+        };
+    }
+
+    boolean countsBytes() {
+        return this == BYTES_CONSUMED || this == BYTES_FETCHED || this == BYTES_PRODUCED;
+    }
+
     /** Returns the metric with this name, or null if it is another one. */
-    static @Nullable ClientMetric find(String fullName) {
+    public static @Nullable ClientMetric find(String fullName) {
         return BY_NAME.get(fullName);
     }
 

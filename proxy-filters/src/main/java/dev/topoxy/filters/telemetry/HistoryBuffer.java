@@ -1,14 +1,23 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
+import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
-/** The metrics of one group during the last hour. Uses the same memory at all times. Not thread-safe. */
+/** The metrics of one group during the last hour. Has its full size from the start. Not thread-safe. */
 final class HistoryBuffer {
 
     /** Time between two values. */
@@ -18,28 +27,24 @@ final class HistoryBuffer {
     static final int LENGTH = 360;
 
     private static final int MAX_TOPICS = 4;
-    private static final int MAX_TOPIC_NAME_BYTES = 300;
-    private static final int BYTES_PER_SERIES = 16 + Float.BYTES * LENGTH;
-
-    /** Heap size of a full buffer in bytes. */
-    static final int BYTES = (4 + MAX_TOPICS) * BYTES_PER_SERIES + MAX_TOPICS * MAX_TOPIC_NAME_BYTES + 200;
 
     /**
      * A topic replaces another one only if its lag is higher by this factor. Similar topics would alternate otherwise.
      */
     private static final int REPLACE_FACTOR = 2;
 
-    /** The metrics at one time. Unknown values are {@link Double#NaN}. */
-    record Sample(double consumed, double produced, double lag, double latency, Map<String, Double> lagByTopic) {}
-
+    private final String internalTopicPrefix;
     private final float[] consumed = unknown();
     private final float[] produced = unknown();
     private final float[] lag = unknown();
     private final float[] latency = unknown();
     private final Map<String, float[]> lagByTopic = new LinkedHashMap<>();
+    private final Deque<float[]> spareSeries = new ArrayDeque<>();
 
-    /** Index of the last value. The buffers are rings. */
-    private int last;
+    HistoryBuffer(String groupId) {
+        internalTopicPrefix = groupId + "-";
+        Stream.generate(HistoryBuffer::unknown).limit(MAX_TOPICS).forEach(spareSeries::add);
+    }
 
     private static float[] unknown() {
         float[] values = new float[LENGTH];
@@ -47,43 +52,62 @@ final class HistoryBuffer {
         return values;
     }
 
-    /** Appends a sample, and removes the oldest one. */
-    void add(Sample sample) {
-        last = (last + 1) % LENGTH;
-        consumed[last] = (float) sample.consumed();
-        produced[last] = (float) sample.produced();
-        lag[last] = (float) sample.lag();
-        latency[last] = (float) sample.latency();
-        lagByTopic.forEach((topic, values) -> {
-            Double reported = sample.lagByTopic().get(topic);
-            values[last] = reported == null ? Float.NaN : reported.floatValue();
-        });
-        List<String> highest = sample.lagByTopic().entrySet().stream()
+    /** Appends the metrics at the next step, and removes the oldest ones. */
+    void add(ApplicationMetrics metrics) {
+        append(consumed, recordsPerSecond(metrics, Direction.CONSUMED));
+        append(produced, recordsPerSecond(metrics, Direction.PRODUCED));
+        append(lag, sum(metrics.lags().stream().mapToDouble(Lag::records)));
+        append(
+                latency,
+                metrics.latencies().stream().mapToDouble(Latency::max).max().orElse(Double.NaN));
+        Map<String, Double> lags = metrics.lags().stream()
+                .collect(Collectors.groupingBy(Lag::topic, Collectors.summingDouble(Lag::records)));
+        lagByTopic.forEach((topic, values) -> append(values, lags.getOrDefault(topic, Double.NaN)));
+        lags.entrySet().stream()
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                 .limit(MAX_TOPICS)
-                .map(Map.Entry::getKey)
-                .filter(topic -> !lagByTopic.containsKey(topic))
-                .toList();
-        for (String topic : highest) {
-            double reported = sample.lagByTopic().getOrDefault(topic, 0.0);
-            if (lagByTopic.size() < MAX_TOPICS || removeTopicBelow(reported / REPLACE_FACTOR)) {
-                float[] values = unknown();
-                values[last] = (float) reported;
-                lagByTopic.put(topic, values);
+                .filter(topic -> !lagByTopic.containsKey(topic.getKey()))
+                .toList()
+                .forEach(topic -> follow(topic.getKey(), topic.getValue()));
+    }
+
+    private static void append(float[] values, double value) {
+        System.arraycopy(values, 1, values, 0, LENGTH - 1);
+        values[LENGTH - 1] = (float) value;
+    }
+
+    private double recordsPerSecond(ApplicationMetrics metrics, Direction direction) {
+        return sum(metrics.flows().stream()
+                .filter(flow -> flow.direction() == direction && !isInternal(flow.topic()))
+                .flatMapToDouble(flow -> flow.records().stream()));
+    }
+
+    private boolean isInternal(String topic) {
+        return topic.startsWith(internalTopicPrefix) && InternalTopics.looksInternal(topic);
+    }
+
+    /** Returns the sum, or {@link Double#NaN} if there are no values. */
+    private static double sum(DoubleStream values) {
+        return values.reduce(Double::sum).orElse(Double.NaN);
+    }
+
+    /** Starts a series for a topic, if there is a spare one or one of a topic with far less lag. */
+    private void follow(String topic, double records) {
+        float[] values = spareSeries.poll();
+        if (values == null) {
+            var lowest = Collections.min(lagByTopic.entrySet(), Comparator.comparingDouble(HistoryBuffer::lastLag));
+            if (lastLag(lowest) >= records / REPLACE_FACTOR) {
+                return;
             }
+            lagByTopic.remove(lowest.getKey());
+            values = unknown();
         }
+        append(values, records);
+        lagByTopic.put(topic, values);
     }
 
-    private boolean removeTopicBelow(double limit) {
-        return lagByTopic.entrySet().stream()
-                .min(Comparator.comparingDouble(this::lastLag))
-                .filter(lowest -> lastLag(lowest) < limit)
-                .map(lowest -> lagByTopic.remove(lowest.getKey()) != null)
-                .orElse(false);
-    }
-
-    private double lastLag(Map.Entry<String, float[]> topic) {
-        float value = topic.getValue()[last];
+    private static double lastLag(Map.Entry<String, float[]> topic) {
+        float value = topic.getValue()[LENGTH - 1];
         return Float.isNaN(value) ? -1 : value;
     }
 
@@ -94,16 +118,7 @@ final class HistoryBuffer {
      */
     MetricsHistory read(Instant end) {
         Map<String, float[]> topics = new LinkedHashMap<>();
-        lagByTopic.forEach((topic, values) -> topics.put(topic, inOrder(values)));
-        return new MetricsHistory(
-                end, STEP, inOrder(consumed), inOrder(produced), inOrder(lag), inOrder(latency), topics);
-    }
-
-    private float[] inOrder(float[] ring) {
-        float[] ordered = new float[LENGTH];
-        int first = last + 1;
-        System.arraycopy(ring, first, ordered, 0, LENGTH - first);
-        System.arraycopy(ring, 0, ordered, LENGTH - first, first);
-        return ordered;
+        lagByTopic.forEach((topic, values) -> topics.put(topic, values.clone()));
+        return new MetricsHistory(end, STEP, consumed.clone(), produced.clone(), lag.clone(), latency.clone(), topics);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The latest metrics that the clients of one cluster have reported to this proxy, or to others that share them, by
- * consumer group. Thread-safe; no method blocks.
+ * consumer group. A group has no current metrics while some of them do not fit into the heap. Thread-safe.
  */
 public interface LiveMetrics {
 
@@ -30,6 +30,11 @@ public interface LiveMetrics {
 
     /** Returns the groups that have current metrics, in no particular order. */
     Collection<String> groupIds();
+
+    /** Returns the groups for {@link #receivedHere} and {@link #totals}, which do not need what other proxies know. */
+    default Collection<String> groupIdsForExport() {
+        return groupIds();
+    }
 
     /** Returns the group's metrics, or empty if no member has reported any recently. */
     Optional<ApplicationMetrics> current(String groupId);

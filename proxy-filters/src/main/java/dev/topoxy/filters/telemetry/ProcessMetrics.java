@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The report of a Streams application's admin client about its process.
  *
- * @param proxy proxy that received the report; zero if it was this one
  * @param failedThreads threads that have failed while a proxy knew the process
  * @param failedBefore difference between this number and that of the client, which counts since its start; negative
  *     if the process has restarted with the same id
  */
-record ProcessMetrics(
+public record ProcessMetrics(
         Uuid proxy,
         long reportedNanos,
         State state,
         OptionalLong aliveThreads,
         OptionalLong failedThreads,
-        long failedBefore) {
+        long failedBefore)
+        implements Report {
 
     /**
      * Returns the state of a process after a report, or empty if the report does not contain it.
@@ -37,7 +37,7 @@ record ProcessMetrics(
         OptionalLong failed = number(report, ClientMetric.FAILED_THREADS);
         long failedBefore = failedBefore(known, state, failed.orElse(0), isNew);
         return Optional.of(new ProcessMetrics(
-                Uuid.ZERO_UUID,
+                HERE,
                 now,
                 state,
                 number(report, ClientMetric.ALIVE_THREADS),
@@ -77,7 +77,7 @@ record ProcessMetrics(
             return 0;
         }
         long failedThreads = known.failedThreads().orElse(0);
-        long before = known.proxy().equals(Uuid.ZERO_UUID) ? known.failedBefore() : failed - failedThreads;
+        long before = known.isFrom(HERE) ? known.failedBefore() : failed - failedThreads;
         boolean hasRestarted = failed < before + failedThreads;
         return hasRestarted ? -failedThreads : before;
     }

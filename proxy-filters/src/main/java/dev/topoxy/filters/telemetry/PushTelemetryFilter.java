@@ -6,6 +6,7 @@ import dev.topoxy.core.filter.OversizedRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
@@ -30,13 +31,25 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     /** A request begins with the id of the client instance, which has 16 bytes. */
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
-    private final Telemetry telemetry;
+    private final Subscription subscription;
     private final ReportAuthorizer authorizer;
+    private final MetricsCollector collector;
+    private final Optional<OtlpForwarder> forwarder;
+    private final TelemetryListener listener;
 
-    PushTelemetryFilter(ClientConnection connection, Telemetry telemetry, ReportAuthorizer authorizer) {
+    PushTelemetryFilter(
+            ClientConnection connection,
+            Subscription subscription,
+            ReportAuthorizer authorizer,
+            MetricsCollector collector,
+            Optional<OtlpForwarder> forwarder,
+            TelemetryListener listener) {
         super(connection);
-        this.telemetry = telemetry;
+        this.subscription = subscription;
         this.authorizer = authorizer;
+        this.collector = collector;
+        this.forwarder = forwarder;
+        this.listener = listener;
     }
 
     @Override
@@ -51,7 +64,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
 
     @Override
     public CompletableFuture<PushTelemetryResponseData> handleOversized(OversizedRequest request, Call call) {
-        telemetry.listener().pushDropped(DropReason.TOO_LARGE);
+        listener.pushDropped(DropReason.TOO_LARGE);
         ByteBuffer body = request.bodyStart().slice();
         boolean isComplete = body.remaining() >= SUBSCRIPTION_ID_POSITION + Integer.BYTES;
         return CompletableFuture.completedFuture(
@@ -63,7 +76,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
      * at once, and continues. It logs that, so this must not happen after each push.
      */
     private PushTelemetryResponseData response(int subscriptionId) {
-        boolean isCurrent = subscriptionId == telemetry.subscription().id();
+        boolean isCurrent = subscriptionId == subscription.id();
         return new PushTelemetryResponseData()
                 .setErrorCode((isCurrent ? Errors.NONE : Errors.UNKNOWN_SUBSCRIPTION_ID).code());
     }
@@ -73,45 +86,32 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
         try {
             receive(request, call);
         } catch (IOException | RuntimeException e) {
-            telemetry.listener().pushDropped(DropReason.MALFORMED);
+            listener.pushDropped(DropReason.MALFORMED);
         }
         return CompletableFuture.completedFuture(
                 request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId()));
     }
 
     private void receive(PushTelemetryRequestData request, Call call) throws IOException {
-        long now = telemetry.nanoTime().getAsLong();
-        byte[] bytes = Utils.toArray(request.metrics());
-        Payload payload = new Payload(bytes, request.compressionType() == Payload.GZIP);
+        Payload payload = new Payload(Utils.toArray(request.metrics()), request.compressionType() == Payload.GZIP);
         PushedMetrics.Sender sender = PushedMetricsReader.readSender(payload);
         Uuid instanceId = request.clientInstanceId();
         if (sender.groupId().isEmpty()) {
             forward(payload, sender, instanceId, call);
             return;
         }
-        // The broker may respond late, because it handles the requests of a connection in order.
-        if (!telemetry.share().tryAcquireQuietly(bytes.length)) {
-            telemetry.listener().pushDropped(DropReason.NO_MEMORY);
-            return;
-        }
-        MetricsCollector.Push push =
-                new MetricsCollector.Push(sender, clientId(call), request.terminating(), payload, now);
-        CompletableFuture<Void> unused = authorizer
-                .mayReport(sender, instanceId, call)
-                .handle((allowed, failure) -> {
-                    telemetry.share().release(bytes.length);
-                    if (failure == null && allowed) {
-                        telemetry.collector().submit(push);
+        var push = new MetricsCollector.Push(sender, clientId(call), request.terminating(), payload, System.nanoTime());
+        var unused = collector
+                .submit(push, authorizer.mayReport(sender, instanceId, call))
+                .thenAccept(accepted -> {
+                    if (accepted) {
                         forward(payload, sender, instanceId, call);
-                    } else {
-                        telemetry.listener().pushDropped(DropReason.NOT_A_MEMBER);
                     }
-                    return null;
                 });
     }
 
     private void forward(Payload payload, PushedMetrics.Sender sender, Uuid instanceId, Call call) {
-        if (telemetry.forwarder().isEmpty()) {
+        if (forwarder.isEmpty()) {
             return;
         }
         Map<String, String> attributes = Map.of(
@@ -121,7 +121,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
                 "service.instance.id", instanceId.toString(),
                 "messaging.client.id", clientId(call),
                 "kafka.cluster.name", call.connection().clusterName());
-        telemetry.forwarder().get().submit(payload, attributes);
+        forwarder.get().submit(payload, attributes);
     }
 
     private static String clientId(Call call) {

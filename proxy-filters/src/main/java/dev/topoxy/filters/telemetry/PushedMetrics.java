@@ -7,11 +7,10 @@ import java.util.Map;
  *
  * @param processId process id of a Streams application; empty if the client is not its admin client
  * @param values values that were reported, without those that are not a number
- * @param nameBytes heap size of all distinct names in {@code values}
  * @param ageNanos time since the client started to count the records of its first topic, or its failed threads;
  *     {@link Long#MAX_VALUE} if unknown
  */
-record PushedMetrics(String processId, Map<SeriesKey, Double> values, long nameBytes, long ageNanos) {
+record PushedMetrics(String processId, Map<SeriesKey, Double> values, long ageNanos) {
 
     /**
      * The member or process that sent a push.

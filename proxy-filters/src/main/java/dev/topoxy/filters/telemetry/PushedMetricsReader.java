@@ -1,6 +1,5 @@
 package dev.topoxy.filters.telemetry;
 
-import dev.topoxy.core.limit.HeapSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -23,11 +22,16 @@ final class PushedMetricsReader {
     /** A consumer with 5,000 partitions sends 1.5 MB. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
+    /** A consumer reports up to two values for each partition, and a stream thread about 15 for each task. */
+    static final int MAX_VALUES = 20_000;
+
+    /** Maximum length of all distinct names together. */
+    private static final int MAX_NAME_CHARS = 250_000;
+
     private static final int BUFFER_BYTES = 4096;
 
     private final ProtobufReader in;
     private final boolean stopAtSender;
-    private final long maxHeapBytes;
 
     private String groupId = "";
     private String memberId = "";
@@ -36,7 +40,7 @@ final class PushedMetricsReader {
 
     private final Map<SeriesKey, Double> values = new LinkedHashMap<>();
     private final Map<String, String> names = new HashMap<>();
-    private long nameBytes;
+    private int nameChars;
     private long ageNanos;
 
     private @Nullable ClientMetric metric;
@@ -49,17 +53,16 @@ final class PushedMetricsReader {
     private String task = "";
     private String partition = "";
 
-    private PushedMetricsReader(ProtobufReader in, boolean stopAtSender, long maxHeapBytes) {
+    private PushedMetricsReader(ProtobufReader in, boolean stopAtSender) {
         this.in = in;
         this.stopAtSender = stopAtSender;
-        this.maxHeapBytes = maxHeapBytes;
     }
 
     /** Returns who sent a push. Reads only the beginning, which takes a few microseconds for members. */
     static PushedMetrics.Sender readSender(Payload payload) throws IOException {
         try (InputStream stream = payload.open()) {
             ProtobufReader in = new ProtobufReader(stream, MAX_BYTES_TO_SENDER, ProtobufReader.MAX_TEXT_BYTES);
-            PushedMetricsReader reader = new PushedMetricsReader(in, true, MAX_BYTES_TO_SENDER);
+            PushedMetricsReader reader = new PushedMetricsReader(in, true);
             try {
                 reader.in.readStream(reader::metricsData);
             } catch (PushTooLargeException e) {
@@ -78,15 +81,14 @@ final class PushedMetricsReader {
     /**
      * Reads all metrics.
      *
-     * @param maxHeapBytes maximum heap size of the values
      * @throws PushTooLargeException if the message or the values are too large
      */
-    static PushedMetrics read(Payload payload, long maxHeapBytes) throws IOException {
+    static PushedMetrics read(Payload payload) throws IOException {
         try (InputStream stream = payload.open()) {
             PushedMetricsReader reader =
-                    new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES, BUFFER_BYTES), false, maxHeapBytes);
+                    new PushedMetricsReader(new ProtobufReader(stream, MAX_BYTES, BUFFER_BYTES), false);
             reader.in.readStream(reader::metricsData);
-            return new PushedMetrics(reader.processId, reader.cleanedValues(), reader.nameBytes, reader.ageNanos);
+            return new PushedMetrics(reader.processId, reader.cleanedValues(), reader.ageNanos);
         }
     }
 
@@ -202,8 +204,8 @@ final class PushedMetricsReader {
             boolean isKnown = startNanos > 0 && startNanos < timeNanos;
             ageNanos = Math.max(ageNanos, isKnown ? timeNanos - startNanos : Long.MAX_VALUE);
         }
-        if (nameBytes + (long) values.size() * MemberMetrics.BYTES_PER_SERIES > maxHeapBytes) {
-            throw new PushTooLargeException("more than " + maxHeapBytes + " bytes of values");
+        if (values.size() > MAX_VALUES || nameChars > MAX_NAME_CHARS) {
+            throw new PushTooLargeException("too many values or names");
         }
     }
 
@@ -213,7 +215,7 @@ final class PushedMetricsReader {
         if (known != null) {
             return known;
         }
-        nameBytes += HeapSize.of(text);
+        nameChars += text.length();
         return text;
     }
 

@@ -3,11 +3,11 @@ package dev.topoxy.filters.telemetry;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
@@ -24,34 +24,27 @@ final class ReportAuthorizer {
     /** The time after which permissions are checked again, and after which a silent client loses its member. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** Heap size of a key and its value, without their texts. */
-    private static final int BYTES_PER_ENTRY = 64;
-
     /** The user cannot be the key for permissions, because some logins do not reveal its name. */
-    private record Reporter(String groupId, Uuid instanceId) {
-        long bytes() {
-            return BYTES_PER_ENTRY + HeapSize.of(groupId);
-        }
-    }
+    private record Reporter(String groupId, Uuid instanceId) {}
 
     private final VerifiedClients clients;
-    private final KnownMembers members;
+    private final BiPredicate<String, String> mayHaveMember;
     private final BoundedMap<Reporter, Boolean> permissions;
     private final BoundedMap<Sender, Uuid> instanceIds;
 
     /** A restarted process has the same client id but a new instance id, so processes are not bound like members. */
     private final BoundedMap<Reporter, Boolean> processes;
 
-    ReportAuthorizer(VerifiedClients clients, KnownMembers members, HeapShare share, LongSupplier nanoTime) {
+    ReportAuthorizer(
+            VerifiedClients clients,
+            BiPredicate<String, String> mayHaveMember,
+            HeapShare share,
+            LongSupplier nanoTime) {
         this.clients = clients;
-        this.members = members;
-        this.permissions = new BoundedMap<>(share, (reporter, allowed) -> reporter.bytes(), EXPIRY, nanoTime);
-        this.instanceIds = new BoundedMap<>(share, (member, id) -> bytes(member), EXPIRY, nanoTime);
-        this.processes = new BoundedMap<>(share, (reporter, value) -> reporter.bytes(), EXPIRY, nanoTime);
-    }
-
-    private static long bytes(Sender member) {
-        return BYTES_PER_ENTRY + HeapSize.of(member.memberId()) + HeapSize.of(member.groupId());
+        this.mayHaveMember = mayHaveMember;
+        this.permissions = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.instanceIds = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.processes = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
     /** Returns whether the client may report. Fails if the broker cannot be asked. */
@@ -67,7 +60,7 @@ final class ReportAuthorizer {
         if (!sender.isMember()) {
             return processes.get(reporter) != null || clients.contains(sender, call.context());
         }
-        if (!members.mayHaveMember(sender.groupId(), sender.memberId())) {
+        if (!mayHaveMember.test(sender.groupId(), sender.memberId())) {
             return false;
         }
         Uuid bound = instanceIds.get(sender);
@@ -80,7 +73,7 @@ final class ReportAuthorizer {
             return CompletableFuture.completedFuture(known);
         }
         return GroupQueries.hasReadAccess(call, reporter.groupId()).thenApply(allowed -> {
-            Boolean unused = permissions.compute(reporter, old -> allowed);
+            permissions.put(reporter, allowed);
             return allowed;
         });
     }
@@ -88,7 +81,7 @@ final class ReportAuthorizer {
     /** Remembers the client for its later reports. Returns false if another client has just taken the member. */
     private boolean tryBind(Sender sender, Reporter reporter) {
         if (!sender.isMember()) {
-            Boolean unused = processes.compute(reporter, known -> true);
+            processes.put(reporter, true);
             return true;
         }
         Uuid instanceId = reporter.instanceId();

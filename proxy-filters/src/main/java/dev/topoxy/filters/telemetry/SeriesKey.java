@@ -5,7 +5,7 @@ package dev.topoxy.filters.telemetry;
  *
  * @param name name of the node or the state store
  */
-record SeriesKey(ClientMetric metric, String topic, String name, String task, int partition) {
+public record SeriesKey(ClientMetric metric, String topic, String name, String task, int partition) {
 
     private static final int NO_PARTITION = -1;
 
@@ -25,10 +25,5 @@ record SeriesKey(ClientMetric metric, String topic, String name, String task, in
 
     SeriesKey withTopic(String other) {
         return new SeriesKey(metric, other, name, task, partition);
-    }
-
-    /** Returns the series that has the sum of all tasks. */
-    SeriesKey ofAllTasks() {
-        return new SeriesKey(metric, topic, name, "", partition);
     }
 }

@@ -8,6 +8,8 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.HttpSender;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
 public final class TelemetryFilters implements AutoCloseable {
@@ -15,7 +17,14 @@ public final class TelemetryFilters implements AutoCloseable {
     /** Maximum time for which a push waits to be decoded together with others. */
     private static final Duration LINGER = Duration.ofMillis(500);
 
-    private final Telemetry telemetry;
+    /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */
+    private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
+
+    private final Subscription subscription;
+    private final MetricsTable table;
+    private final MetricsCollector collector;
+    private final Optional<OtlpForwarder> forwarder;
+    private final TelemetryListener listener;
     private final HeapShare groupsShare;
     private final VerifiedClients clients;
 
@@ -33,27 +42,29 @@ public final class TelemetryFilters implements AutoCloseable {
             TelemetryListener listener) {
         this.groupsShare = groupsShare;
         this.clients = new VerifiedClients(settings.interval(), groupsShare, System::nanoTime);
-        this.telemetry = new Telemetry(
-                new Subscription(settings),
-                new MetricsCollector(
-                        clusterName, settings.interval(), LINGER, metricsShare, listener, System::nanoTime),
-                settings.otlp()
-                        .map(otlp ->
-                                new OtlpForwarder(clusterName, otlp, HttpSender.RETRY_BACKOFF, metricsShare, listener)),
-                metricsShare,
-                listener,
-                System::nanoTime);
+        this.listener = listener;
+        this.subscription = new Subscription(settings);
+        this.table = new MetricsTable(settings.interval(), metricsShare, System::nanoTime);
+        int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
+        this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener);
+        this.forwarder = settings.otlp()
+                .map(otlp -> new OtlpForwarder(clusterName, otlp, HttpSender.RETRY_BACKOFF, metricsShare, listener));
     }
 
-    /** Returns the feature that collects the metrics, and observes heartbeats to learn who may report them. */
-    public Feature feature(KnownMembers members) {
-        ReportAuthorizer authorizer = new ReportAuthorizer(clients, members, groupsShare, telemetry.nanoTime());
+    /**
+     * Returns the feature that collects the metrics, and observes heartbeats to learn who may report them.
+     *
+     * @param mayHaveMember gets a group id and a member id on an event loop; returns false if all members of the group
+     *     are known, and this one is not among them
+     */
+    public Feature feature(BiPredicate<String, String> mayHaveMember) {
+        ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, System::nanoTime);
         return new Feature() {
             @Override
             public List<Filter<?, ?>> filters(ClientConnection connection) {
                 return List.of(
-                        new SubscriptionFilter(connection, telemetry.subscription()),
-                        new PushTelemetryFilter(connection, telemetry, authorizer));
+                        new SubscriptionFilter(connection, subscription),
+                        new PushTelemetryFilter(connection, subscription, authorizer, collector, forwarder, listener));
             }
 
             @Override
@@ -65,18 +76,18 @@ public final class TelemetryFilters implements AutoCloseable {
 
     /** Returns the metrics that the clients have reported. */
     public LiveMetrics metrics() {
-        return telemetry.collector();
+        return table;
     }
 
-    /** Returns the object that exchanges metrics with other proxies. */
+    /** Returns what this proxy shares with others. */
     public MetricsExchange exchange() {
-        return new MetricsExchange(telemetry.collector(), clients, telemetry.nanoTime());
+        return new MetricsExchange(table, clients);
     }
 
     /** Stops decoding and forwarding metrics. */
     @Override
     public void close() {
-        telemetry.collector().close();
-        telemetry.forwarder().ifPresent(OtlpForwarder::close);
+        collector.close();
+        forwarder.ifPresent(OtlpForwarder::close);
     }
 }

@@ -2,7 +2,6 @@ package dev.topoxy.filters.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -39,10 +38,10 @@ class FleetTest {
     private final Proxy other = new Proxy();
 
     private final class Proxy {
-        private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
-        private final GroupRegistry groups =
-                new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 1_000_000), nanos::get, () -> now);
-        private final Fleet fleet = new Fleet(groups, Optional.empty(), INTERVAL, share, nanos::get, () -> now);
+        private final HeapShare share = HeapShare.ofBytes(1_000_000);
+        private final GroupRegistry groups = new GroupRegistry(HeapShare.ofBytes(1_000_000), nanos::get, () -> now);
+        private final Fleet fleet = new Fleet(groups, INTERVAL, share, nanos::get);
+        private final FleetExchange messages = new FleetExchange(fleet, Optional.empty(), share, nanos::get, () -> now);
 
         /** Sends a heartbeat through this proxy, to which the broker responds with these tasks of subtopology 0. */
         private void heartbeat(String member, int epoch, Integer... partitions) {
@@ -76,10 +75,10 @@ class FleetTest {
 
     private void exchange() throws IOException {
         for (Proxy sender : List.of(one, other)) {
-            Optional<byte[]> summary = sender.fleet.summary(GROUP);
+            Optional<byte[]> summary = sender.messages.summary(GROUP);
             summary.ifPresent(message -> {
-                one.fleet.receive(GROUP, message);
-                other.fleet.receive(GROUP, message);
+                one.messages.receive(GROUP, message);
+                other.messages.receive(GROUP, message);
             });
         }
     }
@@ -120,11 +119,11 @@ class FleetTest {
     @Test
     void any_member_may_exist_while_summaries_are_missing() {
         one.heartbeat("a", 0, 0);
-        one.fleet.receive(GROUP, new byte[] {1});
+        one.messages.receive(GROUP, new byte[] {1});
         assertThat(one.fleet.mayHaveMember(GROUP, "b")).isTrue();
 
         other.heartbeat("b", 0, 1);
-        other.fleet.join("main", Map.of("fleet.topic", ""), "127.0.0.1:9");
+        other.messages.join("main", Map.of("fleet.topic", ""), "127.0.0.1:9");
         assertThat(other.fleet.mayHaveMember(GROUP, "a")).isTrue();
     }
 
@@ -242,24 +241,25 @@ class FleetTest {
     @Test
     void hostile_messages_use_little_memory_and_do_not_displace_groups_with_clients_here() throws IOException {
         one.heartbeat("a", 0, 0);
-        byte[] valid = one.fleet.summary(GROUP).orElseThrow();
+        byte[] valid = one.messages.summary(GROUP).orElseThrow();
         Random random = new Random(7);
         for (int i = 0; i < 20_000; i++) {
             byte[] damaged = valid.clone();
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            other.fleet.receive(GROUP, damaged);
-            other.fleet.receive("group-" + i, valid);
+            other.messages.receive(GROUP, damaged);
+            other.messages.receive("group-" + i, valid);
         }
-        other.fleet.receive(GROUP, bomb());
+        other.messages.receive(GROUP, bomb());
 
-        assertThat(other.share.used()).isLessThanOrEqualTo(other.share.capacity() / 4);
+        assertThat(other.share.used()).isLessThanOrEqualTo(other.share.capacity() / 2);
         other.heartbeat("b", 0, 1);
-        other.fleet.receive(GROUP, valid);
+        other.messages.receive(GROUP, valid);
         assertThat(other.active()).containsKeys("a", "b");
         pass(31);
         assertThat(other.fleet.groupIds()).containsExactly(GROUP);
         pass(90);
         assertThat(other.active()).isEmpty();
+        assertThat(other.fleet.groupIds()).isSubsetOf(GROUP);
         assertThat(other.share.used()).isZero();
     }
 

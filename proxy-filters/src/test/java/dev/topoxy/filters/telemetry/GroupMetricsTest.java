@@ -3,15 +3,18 @@ package dev.topoxy.filters.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
@@ -28,7 +31,8 @@ class GroupMetricsTest {
     private static final long OLD = Long.MAX_VALUE;
 
     private long now = -5 * SECOND;
-    private final GroupMetrics group = new GroupMetrics("shop", Duration.ofSeconds(30), now);
+    private final GroupMetrics group =
+            new GroupMetrics("shop", Duration.ofSeconds(30), HeapShare.unlimited(), () -> now);
 
     @Test
     void a_rate_is_unknown_until_two_totals_are_reported() {
@@ -77,8 +81,8 @@ class GroupMetricsTest {
     @Test
     void totals_include_the_first_records_of_a_new_member() {
         report("a", consumed("orders", "0_0", 1_000_000));
-        PushedMetrics first = new PushedMetrics("", consumed("orders", "0_1", 700), 0, 14 * SECOND);
-        group.report("b", CLIENT, first, now);
+        PushedMetrics first = new PushedMetrics("", consumed("orders", "0_1", 700), 14 * SECOND);
+        group.tryReport("b", CLIENT, first, now);
 
         assertThat(group.totals())
                 .singleElement()
@@ -89,7 +93,7 @@ class GroupMetricsTest {
     void totals_include_the_records_of_a_time_without_reports() {
         report("a", consumed("orders", "0_0", 1_000));
         now += Duration.ofMinutes(6).toNanos();
-        assertThat(group.current(now)).isEmpty();
+        assertThat(current()).isEmpty();
         report("a", consumed("orders", "0_0", 4_600));
 
         assertThat(group.totals())
@@ -106,7 +110,7 @@ class GroupMetricsTest {
                 values.put(new SeriesKey(metric, "topic-" + topic, "source", "0_0", -1), 10.0);
             }
         }
-        group.report("a", CLIENT, new PushedMetrics("", values, 0, NEW), now);
+        group.tryReport("a", CLIENT, new PushedMetrics("", values, NEW), now);
 
         assertThat(group.totals())
                 .hasSize(501)
@@ -143,7 +147,7 @@ class GroupMetricsTest {
         report("a", Map.of(fetched, 100.0));
         report("b", Map.of(fetched, 0.0));
 
-        assertThat(group.current(now).orElseThrow().flows())
+        assertThat(current().orElseThrow().flows())
                 .extracting(flow -> flow.records().orElseThrow())
                 .containsExactlyInAnyOrder(10.0, 0.0);
     }
@@ -155,9 +159,8 @@ class GroupMetricsTest {
         report("b", lag("orders", 0, 700));
         now += 10 * SECOND;
 
-        assertThat(group.current(now).orElseThrow().lags())
-                .containsExactly(new ApplicationMetrics.Lag("orders", 0, 700, "b"));
-        assertThat(group.history(now).lag()[359]).isEqualTo(700);
+        assertThat(current().orElseThrow().lags()).containsExactly(new ApplicationMetrics.Lag("orders", 0, 700, "b"));
+        assertThat(group.history().lag()[359]).isEqualTo(700);
     }
 
     @Test
@@ -167,11 +170,11 @@ class GroupMetricsTest {
         report("b", consumed("orders", "0_1", 1));
 
         now += 11 * SECOND;
-        assertThat(group.current(now).orElseThrow().threads())
+        assertThat(current().orElseThrow().threads())
                 .extracting(ApplicationMetrics.StreamThread::memberId)
                 .containsExactly("b");
         now += 20 * SECOND;
-        assertThat(group.current(now)).isEmpty();
+        assertThat(current()).isEmpty();
     }
 
     @Test
@@ -180,14 +183,14 @@ class GroupMetricsTest {
             report("a", lag("orders", 0, i));
             now += 10 * SECOND;
         }
-        MetricsHistory full = group.history(now);
+        MetricsHistory full = group.history();
         assertThat(full.lag()).hasSize(360).startsWith(140f, 141f).endsWith(498f, 499f);
         assertThat(full.consumed()).containsOnly(Float.NaN);
 
         now += Duration.ofMinutes(10).toNanos();
         report("a", lag("orders", 0, 7));
         now += 10 * SECOND;
-        float[] interrupted = group.history(now).lag();
+        float[] interrupted = group.history().lag();
         assertThat(interrupted[359]).isEqualTo(7);
         assertThat(interrupted[358]).isNaN();
         assertThat(interrupted[359 - 58]).isNaN();
@@ -204,7 +207,7 @@ class GroupMetricsTest {
             report("a", values);
             now += 10 * SECOND;
         }
-        assertThat(group.history(now).lagByTopic()).hasSize(4).containsKey("topic-49");
+        assertThat(group.history().lagByTopic()).hasSize(4).containsKey("topic-49");
     }
 
     @Test
@@ -216,7 +219,7 @@ class GroupMetricsTest {
         report("b", consumed("shop-by-key-repartition", "1_0", 100));
         now += 10 * SECOND;
 
-        assertThat(group.history(now).consumed()[359]).isEqualTo(10);
+        assertThat(group.history().consumed()[359]).isEqualTo(10);
     }
 
     @Test
@@ -227,16 +230,15 @@ class GroupMetricsTest {
         now += 10 * SECOND;
         report("a", restoring(300, 0));
 
-        Task task = group.current(now).orElseThrow().tasks().get(0);
+        Task task = current().orElseThrow().tasks().get(0);
         assertThat(task.restoreRemaining()).hasValue(300);
         assertThat(task.restoreHighest()).hasValue(900);
         assertThat(task.restoreMovedAt().orElseThrow())
-                .isBefore(group.current(now).orElseThrow().threads().get(0).reportedAt());
+                .isBefore(current().orElseThrow().threads().get(0).reportedAt());
 
         now += 10 * SECOND;
         report("a", restoring(0, 0));
-        assertThat(group.current(now).orElseThrow().tasks().get(0).restoreRemaining())
-                .isEmpty();
+        assertThat(current().orElseThrow().tasks().get(0).restoreRemaining()).isEmpty();
     }
 
     /** As reported by Kafka Streams 4.4.0 for a window store. */
@@ -250,7 +252,7 @@ class GroupMetricsTest {
         now += SECOND;
         report("standby", Map.of(dropped, 5.0, keys, 90.0));
 
-        ApplicationMetrics metrics = group.current(now).orElseThrow();
+        ApplicationMetrics metrics = current().orElseThrow();
         assertThat(metrics.tasks()).singleElement().satisfies(task -> {
             assertThat(task.memberId()).isEqualTo("active");
             assertThat(task.dropped()).hasValue(2);
@@ -264,7 +266,7 @@ class GroupMetricsTest {
         now += SECOND;
         report("b", restoring(500, 0));
 
-        assertThat(group.current(now).orElseThrow().tasks())
+        assertThat(current().orElseThrow().tasks())
                 .singleElement()
                 .satisfies(task -> assertThat(task.memberId()).isEqualTo("b"));
     }
@@ -276,11 +278,23 @@ class GroupMetricsTest {
         now += 10 * SECOND;
         report("a", restoring(0, 1600));
         assertThat(droppedPerMinute().orElseThrow()).isCloseTo(600, within(1.0));
-        for (int i = 0; i < 12; i++) {
-            now += 10 * SECOND;
-            report("a", restoring(0, 1600));
+        for (double left : new double[] {221, 81, 30}) {
+            for (int i = 0; i < 6; i++) {
+                now += 10 * SECOND;
+                report("a", restoring(0, 1600));
+            }
+            assertThat(droppedPerMinute().orElseThrow()).as("a minute later").isCloseTo(left, within(1.0));
         }
-        assertThat(droppedPerMinute().orElseThrow()).isLessThan(100);
+    }
+
+    @Test
+    void records_that_are_dropped_steadily_are_counted_per_minute() {
+        for (int i = 0; i < 60; i++) {
+            report("a", restoring(0, 100 * i));
+            now += 10 * SECOND;
+        }
+
+        assertThat(droppedPerMinute().orElseThrow()).isBetween(600.0, 660.0);
     }
 
     @Test
@@ -318,8 +332,7 @@ class GroupMetricsTest {
         report("a", consumed("orders", "0_0", 1));
         reportFailedThreads(1, OLD);
         now += Duration.ofMinutes(6).toNanos();
-        assertThat(group.current(now)).isEmpty();
-        assertThat(group.isIdle(now)).isTrue();
+        assertThat(current()).isEmpty();
         report("a", consumed("orders", "0_0", 1));
         reportFailedThreads(1, NEW);
         assertThat(failedThreads()).hasValue(0);
@@ -332,10 +345,10 @@ class GroupMetricsTest {
         Uuid other = Uuid.randomUuid();
         ProcessMetrics process =
                 new ProcessMetrics(other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(0), 0);
-        group.replace(other, new GroupMetrics.Reports(Map.of(), Map.of("process", process)), now);
+        group.tryReplace(other, new Reports(Map.of(), Map.of("process", process)));
         now += Duration.ofMinutes(6).toNanos();
-        group.replace(other, new GroupMetrics.Reports(Map.of(), Map.of()), now);
-        assertThat(group.current(now)).isEmpty();
+        group.tryReplace(other, new Reports(Map.of(), Map.of()));
+        assertThat(current()).isEmpty();
         report("a", consumed("orders", "0_0", 1));
         reportFailedThreads(1, NEW);
         assertThat(failedThreads()).hasValue(0);
@@ -351,11 +364,11 @@ class GroupMetricsTest {
                 state,
                 SeriesKey.of(ClientMetric.FAILED_THREADS),
                 failedThreads);
-        group.reportProcess("shop-1-admin", new PushedMetrics("process", values, 0, age), now);
+        group.tryReportProcess("shop-1-admin", new PushedMetrics("process", values, age), now);
     }
 
     private OptionalLong failedThreads() {
-        return group.current(now).orElseThrow().processes().get(0).failedThreads();
+        return current().orElseThrow().processes().get(0).failedThreads();
     }
 
     /** As reported by Kafka Streams 4.3.1 after the restore of a compacted changelog. */
@@ -363,52 +376,54 @@ class GroupMetricsTest {
     void a_task_of_a_running_thread_is_restored_whatever_it_reports() {
         Map<SeriesKey, Double> values = new HashMap<>(restoring(990_000, 0));
         report("a", values);
-        assertThat(group.current(now).orElseThrow().tasks().get(0).restoreRemaining())
-                .hasValue(990_000);
+        assertThat(current().orElseThrow().tasks().get(0).restoreRemaining()).hasValue(990_000);
         values.put(SeriesKey.of(ClientMetric.THREAD_STATE), 4.0);
         report("a", values);
-        assertThat(group.current(now).orElseThrow().tasks().get(0).restoreRemaining())
-                .isEmpty();
+        assertThat(current().orElseThrow().tasks().get(0).restoreRemaining()).isEmpty();
 
         values.put(SeriesKey.of(ClientMetric.THREAD_STATE), 3.0);
         for (int i = 0; i < 2; i++) {
             report("a", values);
-            assertThat(group.current(now).orElseThrow().tasks().get(0).restoreRemaining())
+            assertThat(current().orElseThrow().tasks().get(0).restoreRemaining())
                     .as("while the thread restores another task")
                     .isEmpty();
         }
         values.putAll(restoring(980_000, 0));
         report("a", values);
-        assertThat(group.current(now).orElseThrow().tasks().get(0).restoreRemaining())
-                .hasValue(980_000);
+        assertThat(current().orElseThrow().tasks().get(0).restoreRemaining()).hasValue(980_000);
     }
 
     @Test
     void a_process_counts_if_one_of_its_threads_is_a_member() {
-        PushedMetrics failed =
-                new PushedMetrics("process", Map.of(SeriesKey.of(ClientMetric.PROCESS_STATE), 6.0), 0, 0);
+        PushedMetrics failed = new PushedMetrics("process", Map.of(SeriesKey.of(ClientMetric.PROCESS_STATE), 6.0), 0);
         report("a", consumed("orders", "0_0", 1));
 
-        group.reportProcess("other-1-admin", failed, now);
-        assertThat(group.current(now).orElseThrow().processes()).isEmpty();
+        group.tryReportProcess("other-1-admin", failed, now);
+        assertThat(current().orElseThrow().processes()).isEmpty();
 
-        group.reportProcess("shop-1-admin", failed, now);
-        assertThat(group.current(now).orElseThrow().processes()).singleElement().satisfies(process -> {
+        group.tryReportProcess("shop-1-admin", failed, now);
+        assertThat(current().orElseThrow().processes()).singleElement().satisfies(process -> {
             assertThat(process.state()).isEqualTo(State.FAILED);
             assertThat(process.aliveThreads()).isEmpty();
         });
     }
 
     private void report(String memberId, Map<SeriesKey, Double> values) {
-        group.report(memberId, CLIENT, new PushedMetrics("", values, 0, Long.MAX_VALUE), now);
+        group.tryReport(memberId, CLIENT, new PushedMetrics("", values, Long.MAX_VALUE), now);
+    }
+
+    private Optional<ApplicationMetrics> current() {
+        return Optional.of(group.current())
+                .filter(reports -> !reports.isEmpty())
+                .map(reports -> ApplicationMetricsBuilder.build(reports, Instant.EPOCH::plusNanos));
     }
 
     private Flow flow() {
-        return group.current(now).orElseThrow().flows().get(0);
+        return current().orElseThrow().flows().get(0);
     }
 
     private OptionalDouble droppedPerMinute() {
-        return group.current(now).orElseThrow().tasks().get(0).droppedPerMinute();
+        return current().orElseThrow().tasks().get(0).droppedPerMinute();
     }
 
     private static Map<SeriesKey, Double> consumed(String topic, String task, double total) {

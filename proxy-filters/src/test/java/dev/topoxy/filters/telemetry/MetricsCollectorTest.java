@@ -3,11 +3,12 @@ package dev.topoxy.filters.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,11 +19,14 @@ class MetricsCollectorTest {
 
     private static final String STORED = "STORED";
 
-    private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 300_000);
+    private static final CompletableFuture<Boolean> ALLOWED = CompletableFuture.completedFuture(true);
+
+    private final HeapShare share = HeapShare.unlimited();
     private final LinkedBlockingQueue<String> results = new LinkedBlockingQueue<>();
     private final AtomicLong now = new AtomicLong();
+    private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), share, now::get);
     private final MetricsCollector collector =
-            new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, new Results(), now::get);
+            new MetricsCollector("main", table, Duration.ZERO, 100_000, new Results());
 
     private final class Results implements TelemetryListener {
         @Override
@@ -42,62 +46,27 @@ class MetricsCollectorTest {
     }
 
     @Test
-    void new_groups_never_displace_those_that_report_and_replace_those_that_stopped() throws InterruptedException {
-        assertThat(push("first", "m", false)).isEqualTo(STORED);
-        int groups = 1;
-        while (push("group-" + groups, "m", false).equals(STORED)) {
-            groups++;
-        }
-        assertThat(groups).isGreaterThan(10);
-        assertThat(share.used()).isLessThan(share.capacity());
-        assertThat(collector.groupIds()).hasSize(groups).contains("first");
-        assertThat(push("first", "m", false)).isEqualTo(STORED);
-
-        now.addAndGet(Duration.ofSeconds(31).toNanos());
-        assertThat(collector.groupIds()).isEmpty();
-        assertThat(collector.history("group-1")).isPresent();
-        assertThat(push("last", "m", false)).isEqualTo(STORED);
-        assertThat(collector.current("last")).isPresent();
-    }
-
-    @Test
-    void members_that_stopped_reporting_make_room_for_new_ones() throws InterruptedException {
-        int members = 0;
-        while (push("shop", "m" + members, false).equals(STORED)) {
-            members++;
-        }
-        now.addAndGet(Duration.ofSeconds(20).toNanos());
-        assertThat(push("shop", "m0", false)).isEqualTo(STORED);
-        assertThat(push("shop", "new", false)).isEqualTo(DropReason.NO_MEMORY.name());
-
-        now.addAndGet(Duration.ofSeconds(11).toNanos());
-        assertThat(push("shop", "new", false)).isEqualTo(STORED);
-        assertThat(collector.current("shop").orElseThrow().threads())
-                .extracting(ApplicationMetrics.StreamThread::memberId)
-                .containsExactlyInAnyOrder("m0", "new");
-    }
-
-    @Test
     void a_member_that_leaves_disappears_at_once() throws InterruptedException {
         push("shop", "m", false);
-        assertThat(collector.current("shop")).isPresent();
+        assertThat(table.current("shop")).isPresent();
 
         push("shop", "m", true);
-        assertThat(collector.current("shop")).isEmpty();
-        assertThat(collector.totals("shop")).isNotEmpty();
+        assertThat(table.current("shop")).isEmpty();
+        assertThat(table.totals("shop")).isNotEmpty();
     }
 
     @Test
-    void a_payload_that_does_not_fit_into_the_share_is_dropped() throws InterruptedException {
-        collector.submit(new MetricsCollector.Push(
-                new PushedMetrics.Sender("shop", "m"),
-                "client",
-                false,
-                new Payload(new byte[300_000], false),
-                now.get()));
+    void pushes_that_wait_for_a_broker_are_bounded() {
+        var large = new MetricsCollector.Push(
+                new PushedMetrics.Sender("shop", "m"), "client", false, new Payload(new byte[60_000], false), 0);
+        CompletableFuture<Boolean> broker = new CompletableFuture<>();
 
-        assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(DropReason.NO_MEMORY.name());
-        assertThat(share.used()).isZero();
+        assertThat(collector.submit(large, broker)).isNotDone();
+        assertThat(collector.submit(large, broker)).isCompletedWithValue(false);
+        broker.completeExceptionally(new IOException("disconnected"));
+
+        assertThat(results).containsExactly(DropReason.QUEUE_FULL.name(), DropReason.NOT_A_MEMBER.name());
+        assertThat(collector.submit(large, ALLOWED)).isCompletedWithValue(true);
     }
 
     /** Other processes have reported them to another proxy, or to the old process of this one. */
@@ -128,19 +97,19 @@ class MetricsCollectorTest {
                         .gauge("stream.client.state", 2, Map.of("process_id", "p", "application_id", groupId))
                         .sum("stream.failed.stream.threads", 1, Map.of(), age)
                         .payload());
-        return collector.current(groupId).orElseThrow().processes().get(0).failedThreads();
+        return table.current(groupId).orElseThrow().processes().get(0).failedThreads();
     }
 
     @Test
-    void a_burst_of_pushes_is_decoded_before_it_fills_the_share() throws InterruptedException {
+    void a_burst_of_pushes_is_decoded_before_it_fills_the_queue() throws InterruptedException {
         Payload payload = Otlp.ofMember("shop", "m")
                 .gauge("stream.thread.thread.state", 4, Map.of("thread_id", "t".repeat(40_000)))
                 .payload();
         var push = new MetricsCollector.Push(new PushedMetrics.Sender("shop", "m"), "client", false, payload, 0);
         Duration linger = Duration.ofMinutes(1);
-        try (var lingering = new MetricsCollector("main", linger, linger, share, new Results(), now::get)) {
-            lingering.submit(push);
-            lingering.submit(push);
+        try (var lingering = new MetricsCollector("main", table, linger, 100_000, new Results())) {
+            assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
+            assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
 
             assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
             assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
@@ -153,7 +122,7 @@ class MetricsCollectorTest {
         assertThat(push("shop", "m", false)).isEqualTo(STORED);
         collector.close();
         await().until(() -> share.used() == 0);
-        assertThat(collector.groupIds()).isEmpty();
+        assertThat(table.groupIds()).isEmpty();
     }
 
     private String push(String groupId, String memberId, boolean terminating) throws InterruptedException {
@@ -165,7 +134,8 @@ class MetricsCollectorTest {
 
     private String push(PushedMetrics.Sender sender, String clientId, boolean terminating, Payload payload)
             throws InterruptedException {
-        collector.submit(new MetricsCollector.Push(sender, clientId, terminating, payload, now.get()));
+        var unused =
+                collector.submit(new MetricsCollector.Push(sender, clientId, terminating, payload, now.get()), ALLOWED);
         String result = results.poll(10, TimeUnit.SECONDS);
         return result == null ? "no result" : result;
     }

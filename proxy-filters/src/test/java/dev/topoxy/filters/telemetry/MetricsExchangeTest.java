@@ -2,20 +2,14 @@ package dev.topoxy.filters.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.BoundedInput;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MetricsExchangeTest {
@@ -24,21 +18,11 @@ class MetricsExchangeTest {
     private final Proxy one = new Proxy();
     private final Proxy other = new Proxy();
 
-    private final class Proxy implements TelemetryListener {
+    private final class Proxy {
         private final Uuid id = Uuid.randomUuid();
-        private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
-        private final MetricsCollector collector =
-                new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, this, now::get);
-        private final MetricsExchange exchange =
-                new MetricsExchange(collector, new VerifiedClients(Duration.ofSeconds(10), share, now::get), now::get);
-        private final Semaphore stored = new Semaphore(0);
+        private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), HeapShare.unlimited(), now::get);
 
-        @Override
-        public void pushStored(long nanos) {
-            stored.release();
-        }
-
-        private void push(String member, String task, double total, double lag) throws InterruptedException {
+        private void push(String member, String task, double total, double lag) throws IOException {
             Payload payload = Otlp.ofMember("shop", member)
                     .sum(
                             "stream.topic.records.consumed.total",
@@ -52,32 +36,27 @@ class MetricsExchangeTest {
             submit(member, false, payload);
         }
 
-        private void submit(String member, boolean terminating, Payload payload) throws InterruptedException {
-            collector.submit(new MetricsCollector.Push(
-                    new PushedMetrics.Sender("shop", member), "client-" + member, terminating, payload, now.get()));
-            stored.acquire();
+        private void submit(String member, boolean terminating, Payload payload) throws IOException {
+            var push = new MetricsCollector.Push(
+                    new PushedMetrics.Sender("shop", member), "client-" + member, terminating, payload, now.get());
+            assertThat(table.tryStore(push, PushedMetricsReader.read(payload))).isTrue();
         }
 
-        private void sendTo(Proxy receiver) throws IOException {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            exchange.write("shop", new DataOutputStream(bytes));
-            receiver.exchange.read(
-                    "shop", id, new BoundedInput(new ByteArrayInputStream(bytes.toByteArray()), 100_000));
+        private void sendTo(Proxy receiver) {
+            Map<String, MemberMetrics> members = new HashMap<>(
+                    table.reportsReceivedHere("shop").orElse(Reports.NONE).members());
+            members.replaceAll((memberId, member) -> new MemberMetrics(
+                    id, member.clientId(), member.reportedNanos(), member.series(), member.restores()));
+            receiver.table.replace("shop", id, new Reports(members, Map.of()));
         }
 
         private ApplicationMetrics current() {
-            return collector.current("shop").orElseThrow();
+            return table.current("shop").orElseThrow();
         }
     }
 
     private void pass(int seconds) {
         now.addAndGet(Duration.ofSeconds(seconds).toNanos());
-    }
-
-    @AfterEach
-    void close() {
-        one.collector.close();
-        other.collector.close();
     }
 
     @Test
@@ -100,7 +79,7 @@ class MetricsExchangeTest {
                 .containsExactly(
                         new ApplicationMetrics.Lag("orders", 0, 5, "a"),
                         new ApplicationMetrics.Lag("orders", 1, 7, "b"));
-        assertThat(one.collector.history("shop").orElseThrow().lag()[359]).isEqualTo(12);
+        assertThat(one.table.history("shop").orElseThrow().lag()[359]).isEqualTo(12);
     }
 
     @Test
@@ -116,13 +95,13 @@ class MetricsExchangeTest {
         other.push("a", "0_0", 1_170, 5);
         other.sendTo(one);
 
-        assertThat(one.collector.totals("shop"))
+        assertThat(one.table.totals("shop"))
                 .singleElement()
                 .satisfies(total -> assertThat(total.records()).isEqualTo(100));
-        assertThat(other.collector.totals("shop"))
+        assertThat(other.table.totals("shop"))
                 .singleElement()
                 .satisfies(total -> assertThat(total.records()).isEqualTo(70));
-        assertThat(one.collector.receivedHere("shop")).isEmpty();
+        assertThat(one.table.receivedHere("shop")).isEmpty();
         assertThat(one.current().threads()).extracting(StreamThread::memberId).containsExactly("a");
         assertThat(one.current().flows()).hasSize(1);
     }
@@ -137,24 +116,9 @@ class MetricsExchangeTest {
         pass(260);
         other.push("a", "0_0", 4_600, 5);
 
-        assertThat(other.collector.totals("shop"))
+        assertThat(other.table.totals("shop"))
                 .singleElement()
                 .satisfies(total -> assertThat(total.records()).isEqualTo(3_600));
-    }
-
-    /** They are only kept because their members may continue at this proxy. */
-    @Test
-    void expired_metrics_of_another_proxy_make_room_for_its_current_ones() throws Exception {
-        one.push("a", "0_0", 1, 5);
-        one.sendTo(other);
-        pass(31);
-        one.push("b", "0_1", 1, 5);
-        one.sendTo(other);
-        long used = other.share.used();
-        other.exchange.makeRoom("shop", used - 1);
-
-        assertThat(other.share.used()).isLessThan(used);
-        assertThat(other.current().threads()).extracting(StreamThread::memberId).containsExactly("b");
     }
 
     @Test
@@ -177,13 +141,13 @@ class MetricsExchangeTest {
         one.push("a", "0_0", 1, 5);
         one.sendTo(other);
         one.submit("a", true, Otlp.ofMember("shop", "a").payload());
-        assertThat(one.exchange.groupIds()).containsExactly("shop");
-        assertThat(one.exchange.hasReports("shop")).isTrue();
+        assertThat(one.table.groupIdsUsedHere()).containsExactly("shop");
+        assertThat(one.table.reportsReceivedHere("shop")).contains(Reports.NONE);
         one.sendTo(other);
-        assertThat(other.collector.current("shop")).isEmpty();
-        assertThat(other.exchange.groupIds()).isEmpty();
+        assertThat(other.table.current("shop")).isEmpty();
+        assertThat(other.table.groupIdsUsedHere()).isEmpty();
 
         pass(31);
-        assertThat(one.exchange.groupIds()).isEmpty();
+        assertThat(one.table.groupIdsUsedHere()).isEmpty();
     }
 }

@@ -6,7 +6,6 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
@@ -51,16 +50,10 @@ class PushTelemetryFilterTest {
             results.add(reason.name());
         }
     };
-    private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
-    private final MetricsCollector collector =
-            new MetricsCollector("main", Duration.ofSeconds(10), Duration.ZERO, share, listener, System::nanoTime);
-    private final Telemetry telemetry = new Telemetry(
-            new Subscription(TelemetrySettings.DEFAULT),
-            collector,
-            Optional.empty(),
-            share,
-            listener,
-            System::nanoTime);
+    private final HeapShare share = HeapShare.unlimited();
+    private final MetricsTable table = new MetricsTable(INTERVAL, share, System::nanoTime);
+    private final MetricsCollector collector = new MetricsCollector("main", table, Duration.ZERO, 1_000_000, listener);
+    private final Subscription subscription = new Subscription(TelemetrySettings.DEFAULT);
     private final AtomicLong now = new AtomicLong();
     private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);
     private final ReportAuthorizer authorizer =
@@ -70,8 +63,8 @@ class PushTelemetryFilterTest {
         @Override
         public List<Filter<?, ?>> filters(ClientConnection client) {
             return List.of(
-                    new SubscriptionFilter(client, telemetry.subscription()),
-                    new PushTelemetryFilter(client, telemetry, authorizer));
+                    new SubscriptionFilter(client, subscription),
+                    new PushTelemetryFilter(client, subscription, authorizer, collector, Optional.empty(), listener));
         }
 
         @Override
@@ -109,10 +102,10 @@ class PushTelemetryFilterTest {
 
     @Test
     void the_broker_is_only_asked_about_the_first_report_and_need_not_be_the_coordinator() throws InterruptedException {
-        assertThat(push("shop", telemetry.subscription().id())).isEqualTo(Errors.NONE);
+        assertThat(push("shop", subscription.id())).isEqualTo(Errors.NONE);
         assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(STORED);
         int requests = broker.received().size();
-        push("shop", telemetry.subscription().id());
+        push("shop", subscription.id());
 
         assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(STORED);
         assertThat(broker.received()).hasSize(requests);
@@ -164,7 +157,7 @@ class PushTelemetryFilterTest {
     @Test
     void metrics_are_ignored_if_heartbeats_show_that_their_member_has_left() {
         heartbeat("without-member", Errors.NONE);
-        assertThat(push("without-member", telemetry.subscription().id())).isEqualTo(Errors.NONE);
+        assertThat(push("without-member", subscription.id())).isEqualTo(Errors.NONE);
 
         assertThat(results).containsExactly(DropReason.NOT_A_MEMBER.name());
     }
@@ -173,10 +166,10 @@ class PushTelemetryFilterTest {
     void metrics_for_a_group_that_the_client_may_not_read_are_ignored_without_an_error() throws InterruptedException {
         broker.respond(ApiKeys.HEARTBEAT, heartbeat -> error(Errors.GROUP_AUTHORIZATION_FAILED));
 
-        assertThat(push("shop", telemetry.subscription().id())).isEqualTo(Errors.NONE);
+        assertThat(push("shop", subscription.id())).isEqualTo(Errors.NONE);
 
         assertThat(results.poll(10, TimeUnit.SECONDS)).isEqualTo(DropReason.NOT_A_MEMBER.name());
-        assertThat(collector.groupIds()).isEmpty();
+        assertThat(table.groupIds()).isEmpty();
     }
 
     /** With Kerberos or opaque tokens, the proxy sees the same user for all clients. */
@@ -202,7 +195,7 @@ class PushTelemetryFilterTest {
     @Test
     void damaged_metrics_cause_no_error() {
         PushTelemetryRequestData damaged = new PushTelemetryRequestData()
-                .setSubscriptionId(telemetry.subscription().id())
+                .setSubscriptionId(subscription.id())
                 .setCompressionType(Payload.GZIP)
                 .setMetrics(ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
@@ -220,7 +213,7 @@ class PushTelemetryFilterTest {
                 .setMetrics(ByteBuffer.wrap(new byte[PushTelemetryFilter.MAX_BYTES + 2000]));
 
         assertThat(send(large)).isEqualTo(Errors.UNKNOWN_SUBSCRIPTION_ID);
-        assertThat(send(large.setSubscriptionId(telemetry.subscription().id()))).isEqualTo(Errors.NONE);
+        assertThat(send(large.setSubscriptionId(subscription.id()))).isEqualTo(Errors.NONE);
         assertThat(results).containsExactly(DropReason.TOO_LARGE.name(), DropReason.TOO_LARGE.name());
     }
 

@@ -8,18 +8,17 @@ import org.junit.jupiter.api.Timeout;
 
 class PushedMetricsReaderFuzzTest {
 
-    private static final long MAX_HEAP_BYTES = 10_000;
-
     @FuzzTest(maxDuration = "3s")
     @Timeout(10)
     void metrics_are_read_within_the_limit_or_rejected(byte[] metrics) {
         Payload payload = new Payload(metrics, false);
         try {
             PushedMetrics.Sender sender = PushedMetricsReader.readSender(payload);
-            PushedMetrics report = PushedMetricsReader.read(payload, MAX_HEAP_BYTES);
+            PushedMetrics report = PushedMetricsReader.read(payload);
 
             assertThat(sender.isMember() && sender.groupId().isEmpty()).isFalse();
-            assertThat(MemberMetrics.bytes("", report)).isLessThan(2 * MAX_HEAP_BYTES);
+            assertThat(report.values()).hasSizeLessThanOrEqualTo(PushedMetricsReader.MAX_VALUES);
+            assertThat(report.values().values()).allMatch(Double::isFinite);
         } catch (IOException e) {
             // The metrics were rejected.
         }

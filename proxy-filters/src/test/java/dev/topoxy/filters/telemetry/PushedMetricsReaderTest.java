@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 class PushedMetricsReaderTest {
 
-    private static final long MAX_HEAP_BYTES = 100_000;
     private static final Map<String, String> SOURCE =
             Map.of("topic", "orders.in", "processor_node_id", "source", "task_id", "0_3", "thread_id", "t");
 
@@ -31,8 +30,7 @@ class PushedMetricsReaderTest {
 
         assertThat(PushedMetricsReader.readSender(metrics.payload()))
                 .isEqualTo(new PushedMetrics.Sender("shop", "member-1"));
-        assertThat(PushedMetricsReader.read(compressed(metrics.bytes()), MAX_HEAP_BYTES)
-                        .values())
+        assertThat(PushedMetricsReader.read(compressed(metrics.bytes())).values())
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
                         new SeriesKey(ClientMetric.RECORDS_CONSUMED, "orders.in", "source", "0_3", -1),
                         1234.0,
@@ -50,11 +48,11 @@ class PushedMetricsReaderTest {
                 .sum("stream.topic.records.consumed.total", 1234, SOURCE, Duration.ofSeconds(12))
                 .sum("stream.topic.records.produced.total", 1234, SOURCE, Duration.ofSeconds(9))
                 .gauge("consumer.fetch.manager.records.lag", 5.0, Map.of("topic", "orders.in", "partition", "3"));
-        assertThat(PushedMetricsReader.read(metrics.payload(), MAX_HEAP_BYTES).ageNanos())
+        assertThat(PushedMetricsReader.read(metrics.payload()).ageNanos())
                 .isEqualTo(Duration.ofSeconds(12).toNanos());
 
         metrics.sum("stream.topic.bytes.consumed.total", 1234, SOURCE);
-        assertThat(PushedMetricsReader.read(metrics.payload(), MAX_HEAP_BYTES).ageNanos())
+        assertThat(PushedMetricsReader.read(metrics.payload()).ageNanos())
                 .as("without a start")
                 .isEqualTo(Long.MAX_VALUE);
     }
@@ -66,8 +64,7 @@ class PushedMetricsReaderTest {
                 .payload();
 
         assertThat(PushedMetricsReader.readSender(payload)).isEqualTo(new PushedMetrics.Sender("shop", ""));
-        assertThat(PushedMetricsReader.read(payload, MAX_HEAP_BYTES).processId())
-                .isEqualTo("p");
+        assertThat(PushedMetricsReader.read(payload).processId()).isEqualTo("p");
     }
 
     /** It has about twelve metrics for each broker, and reports them in any order. */
@@ -117,19 +114,27 @@ class PushedMetricsReaderTest {
         Payload bomb = new Payload(bytes.toByteArray(), true);
 
         assertThat(PushedMetricsReader.readSender(bomb)).isEqualTo(PushedMetrics.Sender.OTHER);
-        assertThatThrownBy(() -> PushedMetricsReader.read(bomb, MAX_HEAP_BYTES))
-                .isInstanceOf(PushTooLargeException.class);
+        assertThatThrownBy(() -> PushedMetricsReader.read(bomb)).isInstanceOf(PushTooLargeException.class);
     }
 
     @Test
     void too_many_values_are_rejected() {
         Otlp metrics = Otlp.ofMember("shop", "member-1");
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i <= PushedMetricsReader.MAX_VALUES; i++) {
             metrics.sum("stream.topic.records.consumed.total", 1, Map.of("topic", "t" + i));
         }
 
-        assertThatThrownBy(() -> PushedMetricsReader.read(metrics.payload(), MAX_HEAP_BYTES))
-                .isInstanceOf(PushTooLargeException.class);
+        assertThatThrownBy(() -> PushedMetricsReader.read(metrics.payload())).isInstanceOf(PushTooLargeException.class);
+    }
+
+    @Test
+    void too_many_long_names_are_rejected() {
+        Otlp metrics = Otlp.ofMember("shop", "member-1");
+        for (int i = 0; i < 600; i++) {
+            metrics.sum("stream.topic.records.consumed.total", 1, Map.of("topic", i + "t".repeat(500)));
+        }
+
+        assertThatThrownBy(() -> PushedMetricsReader.read(metrics.payload())).isInstanceOf(PushTooLargeException.class);
     }
 
     @Test
@@ -147,7 +152,7 @@ class PushedMetricsReaderTest {
             }
             try {
                 PushedMetricsReader.readSender(new Payload(damaged, false));
-                PushedMetricsReader.read(new Payload(damaged, false), MAX_HEAP_BYTES);
+                PushedMetricsReader.read(new Payload(damaged, false));
             } catch (IOException e) {
                 rejected++;
             }

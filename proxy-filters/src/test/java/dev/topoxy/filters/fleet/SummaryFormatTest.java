@@ -1,0 +1,102 @@
+package dev.topoxy.filters.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.telemetry.ClientMetric;
+import dev.topoxy.filters.telemetry.MemberMetrics.Restore;
+import dev.topoxy.filters.telemetry.MemberMetrics.Series;
+import dev.topoxy.filters.telemetry.ProcessMetrics;
+import dev.topoxy.filters.telemetry.Reports;
+import dev.topoxy.filters.telemetry.SeriesKey;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.OptionalLong;
+import java.util.zip.InflaterInputStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/** Proxies of different releases run together during an upgrade, so version 1 of summaries never changes. */
+class SummaryFormatTest {
+
+    private static final Instant NOW = Instant.parse("2026-12-17T03:00:00Z");
+    private static final int HEADER_BYTES = 17;
+    private static final long TWO_SECONDS_AGO = -2_000_000_000L;
+
+    /** A message of an earlier build, with one of each kind of element. */
+    private static final byte[] MESSAGE = Base64.getMimeDecoder().decode("""
+            AQAAAAAAAAABAAAAAAAAAAJ4nIVRzUrEMBCeuLrqzasgsmehYevPTWQRF13Blu2uHrxoSLNt6faHpItH0WfwCXySfRzx5BvoJGkr
+            IuJXmq+ZTL75OkOAZLCtnEklBcumMa6h4zq8yNUiExI23D7Vj0uAlGDRebP8fk8IdPp3LhjaxxDBdxXp9eljbwu6l/7IG54RXQMX
+            BU1+m2F43IO1K/8GE38cj3ufNWAzGE6mfjDyzk3hFUL+sY14OHrBooeFjCgrGY8FTdksZVSZK7QqyoRTKXghQ0XriyGGKzaHLgaF
+            VNBVxUJyYVxpI4PnpTFweqF/9eCXdlOfzkTFY5qxnEW4a6rMWdRKW5DBjv14XGrF4z/dMpWijKoKKZAzluRJHrXC1rWZTeP05FsX
+            2rZq7NZ82zRJn9vZmt16cO15TadRsB3CF+EtmQU=
+            """);
+
+    private static final byte[] SUMMARY = Arrays.copyOfRange(MESSAGE, HEADER_BYTES, MESSAGE.length);
+
+    @Test
+    void a_summary_of_an_earlier_build_is_read_and_written_with_the_same_bytes() throws IOException {
+        MessageInput in = new MessageInput(new ByteArrayInputStream(SUMMARY), 10_000);
+        Membership membership = MembershipCodec.read(in, NOW);
+        assertThat(in.readBoolean()).isTrue();
+        Reports reports = ReportsCodec.read(in, Uuid.ONE_UUID, 0);
+
+        assertThat(membership.members()).singleElement().satisfies(member -> {
+            assertThat(member.active()).containsExactly("0_1");
+            assertThat(member.lastSeen()).isEqualTo(NOW.minusSeconds(1));
+        });
+        assertThat(membership.rebalances().get(0).interruptions()).hasSize(2);
+        assertThat(reports.members().values()).singleElement().satisfies(member -> {
+            assertThat(member.series())
+                    .containsEntry(
+                            new SeriesKey(ClientMetric.RECORDS_CONSUMED, "orders", "source", "0_1", -1),
+                            new Series(600, 50));
+            assertThat(member.restores()).containsEntry("0_1", new Restore(30, 90, TWO_SECONDS_AGO));
+        });
+        assertThat(reports.processes())
+                .containsEntry(
+                        "p",
+                        new ProcessMetrics(
+                                Uuid.ONE_UUID,
+                                TWO_SECONDS_AGO,
+                                ApplicationMetrics.State.RUNNING,
+                                OptionalLong.of(3),
+                                OptionalLong.empty(),
+                                0));
+
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        try (MessageOutput out = new MessageOutput(written)) {
+            MembershipCodec.write(membership, NOW, out);
+            out.writeBoolean(true);
+            ReportsCodec.write(reports, 0, out);
+        }
+        assertThat(inflate(written.toByteArray())).isEqualTo(inflate(SUMMARY));
+    }
+
+    @Test
+    void the_size_of_a_summary_and_the_number_of_its_elements_are_limited() throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        try (MessageOutput out = new MessageOutput(written)) {
+            out.writeList(Collections.nCopies(1_000, ""), out::writeUTF);
+        }
+        MessageInput in = new MessageInput(new ByteArrayInputStream(written.toByteArray()), 10_000);
+
+        assertThatThrownBy(() -> in.readList(in::readText)).isInstanceOf(MessageInput.TooLargeException.class);
+        assertThatThrownBy(() -> new MessageInput(new ByteArrayInputStream(SUMMARY), 100))
+                .isInstanceOf(MessageInput.TooLargeException.class);
+    }
+
+    private static byte[] inflate(byte[] deflated) throws IOException {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(deflated))) {
+            return in.readAllBytes();
+        }
+    }
+}
