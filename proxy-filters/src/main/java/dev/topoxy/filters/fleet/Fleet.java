@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -149,9 +148,7 @@ public final class Fleet {
     }
 
     private Stream<Seen> seenElsewhere(String groupId) {
-        return proxies(groupId)
-                .map(proxy -> summaries.get(new Source(groupId, proxy)))
-                .filter(Objects::nonNull);
+        return proxies(groupId).flatMap(proxy -> Stream.ofNullable(summaries.get(new Source(groupId, proxy))));
     }
 
     private Stream<Uuid> proxies(String groupId) {

@@ -3,6 +3,8 @@ package dev.topoxy.filters.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ClientMetric;
@@ -11,6 +13,9 @@ import dev.topoxy.filters.telemetry.MemberMetrics.Series;
 import dev.topoxy.filters.telemetry.ProcessMetrics;
 import dev.topoxy.filters.telemetry.Reports;
 import dev.topoxy.filters.telemetry.SeriesKey;
+import dev.topoxy.filters.telemetry.TelemetryFilters;
+import dev.topoxy.filters.telemetry.TelemetryListener;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +24,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.InflaterInputStream;
 import org.apache.kafka.common.Uuid;
@@ -92,6 +98,33 @@ class SummaryFormatTest {
         assertThatThrownBy(() -> in.readList(in::readText)).isInstanceOf(MessageInput.TooLargeException.class);
         assertThatThrownBy(() -> new MessageInput(new ByteArrayInputStream(SUMMARY), 100))
                 .isInstanceOf(MessageInput.TooLargeException.class);
+    }
+
+    @Test
+    void the_metrics_of_a_group_are_unknown_after_a_summary_that_is_too_large_for_the_heap() throws IOException {
+        HeapShare share = HeapShare.ofBytes(100_000);
+        HeapShare groups = HeapShare.unlimited();
+        ByteArrayOutputStream large = new ByteArrayOutputStream();
+        large.write(MESSAGE, 0, HEADER_BYTES);
+        try (MessageOutput out = new MessageOutput(large)) {
+            out.write(new byte[100_000]);
+        }
+        try (var telemetry =
+                new TelemetryFilters("main", TelemetrySettings.DEFAULT, share, groups, TelemetryListener.NONE)) {
+            Fleet fleet = new Fleet(
+                    new GroupRegistry(groups, () -> 0, () -> NOW), TelemetrySettings.DEFAULT_INTERVAL, groups, () -> 0);
+            var exchange =
+                    new FleetExchange(fleet, Optional.of(telemetry.exchange()), share, System::nanoTime, () -> NOW);
+
+            exchange.receive("shop", MESSAGE);
+            assertThat(fleet.membership("shop").members()).hasSize(1);
+            assertThat(telemetry.metrics().current("shop").orElseThrow().lags())
+                    .containsExactly(new ApplicationMetrics.Lag("orders", 1, 7, "m"));
+
+            exchange.receive("shop", large.toByteArray());
+            assertThat(telemetry.metrics().current("shop")).isEmpty();
+            assertThat(share.shortage()).isPresent();
+        }
     }
 
     private static byte[] inflate(byte[] deflated) throws IOException {
