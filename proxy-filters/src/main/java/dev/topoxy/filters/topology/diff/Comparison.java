@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Matches the elements of two graphs and collects their differences. */
 final class Comparison {
@@ -55,17 +56,13 @@ final class Comparison {
     }
 
     private static Set<String> internalTopics(TopologyGraph graph, Vertex vertex) {
-        return filter(vertex.topics, graph.internalTopics::contains);
+        return vertex.topics.stream()
+                .filter(graph.internalTopics::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Set<String> externalTopics(TopologyGraph graph, Vertex vertex, NodeKind kind) {
-        return vertex.kind == kind ? filter(vertex.topics, topic -> !graph.internalTopics.contains(topic)) : Set.of();
-    }
-
-    private static Set<String> filter(Set<String> names, Predicate<String> predicate) {
-        Set<String> filtered = new TreeSet<>(names);
-        filtered.removeIf(predicate.negate());
-        return filtered;
+        return vertex.kind == kind ? Set.copyOf(graph.internalTopics.excludeFrom(vertex.topics)) : Set.of();
     }
 
     /** Matches the subtopologies that have the most nodes in common first. */
@@ -239,14 +236,9 @@ final class Comparison {
         }
 
         private static Map<String, String> only(Set<String> names, Map<String, String> matches) {
-            Map<String, String> selected = new HashMap<>();
-            for (String name : names) {
-                String newName = matches.get(name);
-                if (newName != null) {
-                    selected.put(name, newName);
-                }
-            }
-            return selected;
+            return names.stream()
+                    .filter(matches::containsKey)
+                    .collect(Collectors.toMap(name -> name, name -> matches.getOrDefault(name, name)));
         }
 
         /** Adds the edges of a vertex that do not exist in the other graph to {@code unmatched}. */

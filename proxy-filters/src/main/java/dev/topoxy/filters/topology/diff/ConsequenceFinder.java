@@ -11,7 +11,6 @@ import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -177,16 +176,13 @@ final class ConsequenceFinder {
     }
 
     private void addRestoredState(List<SubtopologyDiff> subtopologies) {
-        Map<String, Boolean> stateful = new HashMap<>();
-        for (Vertex vertex : after.vertices) {
-            if (!vertex.isGlobal()) {
-                stateful.merge(after.subtopologyId(vertex), !vertex.stores.isEmpty(), Boolean::logicalOr);
-            }
-        }
+        Set<String> stateful = after.names(
+                vertex -> !vertex.isGlobal() && !vertex.stores.isEmpty(),
+                vertex -> Set.of(after.subtopologyId(vertex)));
         for (SubtopologyDiff subtopology : subtopologies) {
             String oldId = subtopology.before().orElse("");
             String newId = subtopology.after().orElse("");
-            if (subtopology.before().isPresent() && !oldId.equals(newId) && stateful.getOrDefault(newId, false)) {
+            if (subtopology.before().isPresent() && !oldId.equals(newId) && stateful.contains(newId)) {
                 add(
                         Severity.INFO,
                         "Subtopology %s becomes subtopology %s"
@@ -199,7 +195,7 @@ final class ConsequenceFinder {
     private void addUnusedTopics(ResourceChanges resources) {
         Set<String> stores = new TreeSet<>(resources.stores().removed());
         resources.stores().renamed().forEach(store -> stores.add(store.before()));
-        stores.removeAll(after.names(vertex -> !vertex.isGlobal(), vertex -> vertex.stores));
+        stores.removeAll(after.localStores());
         Set<String> unused = new TreeSet<>();
         stores.forEach(store -> unused.add(InternalTopics.changelog(applicationId, store)));
         if (!topics.equals(InternalTopicSettings.UNKNOWN)) {

@@ -1,5 +1,7 @@
 package dev.topoxy.filters.topology.diff;
 
+import static dev.topoxy.core.log.LogText.escapeName;
+
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.topology.diff.NodeChanges.Edge;
 import dev.topoxy.filters.topology.diff.NodeChanges.NodeChange;
@@ -60,10 +62,10 @@ final class DiffText {
     }
 
     private void nodes(NodeChanges nodes) {
-        nodes.removed().forEach(node -> line("  - " + node.kind() + " " + LogText.escapeName(node.name())));
-        nodes.added().forEach(node -> line("  + " + node.kind() + " " + LogText.escapeName(node.name())));
+        nodes.removed().forEach(node -> line("  - " + node.kind() + " " + escapeName(node.name())));
+        nodes.added().forEach(node -> line("  + " + node.kind() + " " + escapeName(node.name())));
         for (NodeChange node : nodes.changed()) {
-            line("  ~ " + node.kind() + " " + LogText.escapeName(node.after()));
+            line("  ~ " + node.kind() + " " + escapeName(node.after()));
             nodeNames("topic", node.topics());
             nodeNames("store", node.stores());
         }
@@ -73,32 +75,31 @@ final class DiffText {
     }
 
     private static String move(NodeMove node) {
-        String names = LogText.escapeName(node.before());
+        String names = escapeName(node.before());
         if (!node.before().equals(node.after())) {
-            names += " -> " + LogText.escapeName(node.after());
+            names += " -> " + escapeName(node.after());
         }
         return node.beforeSubtopology().equals(node.afterSubtopology())
                 ? names
-                : names + " (subtopology " + LogText.escapeName(node.beforeSubtopology()) + " -> "
-                        + LogText.escapeName(node.afterSubtopology()) + ")";
+                : names + " (subtopology " + escapeName(node.beforeSubtopology()) + " -> "
+                        + escapeName(node.afterSubtopology()) + ")";
     }
 
     private void edges(String marker, List<Edge> edges) {
-        edges.forEach(edge ->
-                line(marker + "edge " + LogText.escapeName(edge.from()) + " --> " + LogText.escapeName(edge.to())));
+        edges.forEach(edge -> line(marker + "edge " + escapeName(edge.from()) + " --> " + escapeName(edge.to())));
     }
 
     private void nodeNames(String type, NameChanges changes) {
-        changes.removed().forEach(name -> line("      - " + type + " " + LogText.escapeName(name)));
-        changes.added().forEach(name -> line("      + " + type + " " + LogText.escapeName(name)));
+        changes.removed().forEach(name -> line("      - " + type + " " + escapeName(name)));
+        changes.added().forEach(name -> line("      + " + type + " " + escapeName(name)));
     }
 
     private void names(String type, NameChanges changes) {
-        changes.removed().forEach(name -> line("  - " + type + " " + LogText.escapeName(name)));
-        changes.added().forEach(name -> line("  + " + type + " " + LogText.escapeName(name)));
+        changes.removed().forEach(name -> line("  - " + type + " " + escapeName(name)));
+        changes.added().forEach(name -> line("  + " + type + " " + escapeName(name)));
         changes.renamed()
-                .forEach(name -> line("  = " + type + " " + LogText.escapeName(name.before()) + " -> "
-                        + LogText.escapeName(name.after())));
+                .forEach(name ->
+                        line("  = " + type + " " + escapeName(name.before()) + " -> " + escapeName(name.after())));
     }
 
     private void line(String text) {

@@ -46,11 +46,6 @@ public record InternalTopicSettings(Map<String, Map<String, String>> before, Map
         return new InternalTopicSettings(before, after);
     }
 
-    /** Returns the settings for the change in the other direction. */
-    public InternalTopicSettings reversed() {
-        return new InternalTopicSettings(/* before= */ after, /* after= */ before);
-    }
-
     private static Map<String, String> described(StreamsGroupDescribeResponseData.TopicInfo topic) {
         Map<String, String> settings = withReplicationFactor(topic.replicationFactor());
         topic.topicConfigs().forEach(config -> settings.put(config.key(), config.value()));

@@ -5,9 +5,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Matches the stores or the internal topics of two graphs. Generated names are matched by the nodes that use them,
@@ -64,19 +66,13 @@ final class NameMatcher {
 
     /** Pairs names with equal keys in alphabetical order, which is also the order of their generated numbers. */
     private void pairInOrder(Set<String> before, Set<String> after, Function<String, String> key) {
-        Map<String, Set<String>> free = new LinkedHashMap<>();
-        for (String name : after) {
-            if (!matched.contains(name)) {
-                free.computeIfAbsent(key.apply(name), unknown -> new TreeSet<>())
-                        .add(name);
-            }
-        }
+        Map<String, NavigableSet<String>> free = after.stream()
+                .filter(name -> !matched.contains(name))
+                .collect(Collectors.groupingBy(key, Collectors.toCollection(TreeSet::new)));
         for (String name : new TreeSet<>(before)) {
-            Set<String> candidates = free.getOrDefault(key.apply(name), Set.of());
-            if (isUnmatched(name) && !candidates.isEmpty()) {
-                String match = candidates.iterator().next();
-                candidates.remove(match);
-                pair(name, match);
+            NavigableSet<String> candidates = free.get(key.apply(name));
+            if (isUnmatched(name) && candidates != null && !candidates.isEmpty()) {
+                pair(name, candidates.pollFirst());
             }
         }
     }

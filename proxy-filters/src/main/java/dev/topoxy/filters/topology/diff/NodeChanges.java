@@ -2,6 +2,7 @@ package dev.topoxy.filters.topology.diff;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Changes of nodes and of the edges between them, in the order of the descriptions. */
 public record NodeChanges(
@@ -58,15 +59,7 @@ public record NodeChanges(
     }
 
     public boolean isEmpty() {
-        return isMovesOnly() && moved.isEmpty();
-    }
-
-    /** Returns whether only the names and subtopologies of nodes have changed. */
-    public boolean isMovesOnly() {
-        return added.isEmpty()
-                && removed.isEmpty()
-                && changed.isEmpty()
-                && addedEdges.isEmpty()
-                && removedEdges.isEmpty();
+        return Stream.of(added, removed, moved, changed, addedEdges, removedEdges)
+                .allMatch(List::isEmpty);
     }
 }

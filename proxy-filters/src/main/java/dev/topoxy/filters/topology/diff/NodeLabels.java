@@ -2,7 +2,6 @@ package dev.topoxy.filters.topology.diff;
 
 import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -86,9 +85,6 @@ final class NodeLabels {
     }
 
     private static List<Integer> sorted(List<Vertex> neighbors, int[] labels) {
-        int[] sorted =
-                neighbors.stream().mapToInt(vertex -> labels[vertex.index]).toArray();
-        Arrays.sort(sorted);
-        return Arrays.stream(sorted).boxed().toList();
+        return neighbors.stream().map(vertex -> labels[vertex.index]).sorted().toList();
     }
 }

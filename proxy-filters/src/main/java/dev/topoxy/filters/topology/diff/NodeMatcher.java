@@ -2,7 +2,6 @@ package dev.topoxy.filters.topology.diff;
 
 import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,11 +176,8 @@ final class NodeMatcher {
     }
 
     private static Map<Object, List<Vertex>> group(List<Vertex> vertices, Function<Vertex, Object> label) {
-        Map<Object, List<Vertex>> groups = new LinkedHashMap<>();
-        vertices.stream()
+        return vertices.stream()
                 .sorted(PROGRAM_ORDER)
-                .forEach(vertex -> groups.computeIfAbsent(label.apply(vertex), unknown -> new ArrayList<>())
-                        .add(vertex));
-        return groups;
+                .collect(Collectors.groupingBy(label, LinkedHashMap::new, Collectors.toList()));
     }
 }

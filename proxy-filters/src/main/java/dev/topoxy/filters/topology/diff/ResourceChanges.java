@@ -14,12 +14,4 @@ public record ResourceChanges(
     public boolean isEmpty() {
         return stores.isEmpty() && sourceTopics.isEmpty() && sinkTopics.isEmpty() && internalTopics.isEmpty();
     }
-
-    /** Returns whether only the numbers in generated names have changed. */
-    public boolean isRenumberingOnly() {
-        return stores.isRenumberingOnly()
-                && sourceTopics.isEmpty()
-                && sinkTopics.isEmpty()
-                && internalTopics.isRenumberingOnly();
-    }
 }

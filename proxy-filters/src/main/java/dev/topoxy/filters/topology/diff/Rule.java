@@ -183,7 +183,6 @@ public enum Rule {
             LOSS,
             ACCEPTED,
             "Records of an earlier version would be used again",
-            "Records of an earlier version would be used again",
             "The running version does not use these topics, but they are not empty: %s.",
             "Delete them before you deploy, unless the new version needs their contents."),
 
@@ -234,7 +233,6 @@ public enum Rule {
             LOSS,
             REJECTED,
             "Topic patterns cannot be compared",
-            "Topic patterns cannot be compared",
             "A source subscribes to a pattern, and its description does not contain it.",
             "Compare two files with the output of Topology#describe()."),
 
@@ -242,7 +240,6 @@ public enum Rule {
     STORES_UNCHECKED(
             LOSS,
             REJECTED,
-            "The inputs of stores cannot be compared",
             "The inputs of stores cannot be compared",
             "The topologies have too many nodes.",
             "Check yourself that all stores keep their keys and inputs."),
@@ -252,7 +249,6 @@ public enum Rule {
             LOSS,
             REJECTED,
             "The settings of internal topics cannot be compared",
-            "The settings of internal topics cannot be compared",
             "The broker does not describe the running version to this client.",
             "Allow the application to describe all topics of the running version."),
 
@@ -261,7 +257,6 @@ public enum Rule {
             LOSS,
             REJECTED,
             "The internal topics of both versions cannot be compared",
-            "The internal topics of both versions cannot be compared",
             "The broker has not initialized the running version, usually because a source topic is missing.",
             "Create the source topics of the running version."),
 
@@ -269,7 +264,6 @@ public enum Rule {
     GENERATED_NAMES_UNCHECKED(
             LOSS,
             REJECTED,
-            "Topics with generated names may have the wrong contents",
             "Topics with generated names may have the wrong contents",
             "A generated name, such as %s, can belong to a different operator in the new version. Without the"
                     + " descriptions of both versions, this cannot be checked.",
@@ -290,7 +284,6 @@ public enum Rule {
             LOSS,
             REJECTED,
             "The topologies are too large to compare",
-            "The topologies are too large to compare",
             "Without the descriptions of both versions, each may have at most %s topics and subtopologies.",
             "Use Kafka Streams 4.4 for both versions.");
 
@@ -306,6 +299,11 @@ public enum Rule {
     private final String titleOfSeveral;
     private final String reason;
     private final String fix;
+
+    /** Creates a rule that a change can break only once. */
+    Rule(Severity severity, InRollback inRollback, String title, String reason, String fix) {
+        this(severity, inRollback, title, title, reason, fix);
+    }
 
     Rule(Severity severity, InRollback inRollback, String title, String titleOfSeveral, String reason, String fix) {
         this.severity = severity;

@@ -8,7 +8,6 @@ import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
 import dev.topoxy.filters.topology.diff.TopologyGraph.Vertex;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +22,6 @@ final class StoreConsequences {
     private final TopologyGraph after;
     private final String renumbering;
     private final InternalTopicSettings topics;
-    private final Map<String, Vertex> ownersBefore;
-    private final Map<String, Vertex> ownersAfter;
 
     /** Stores that both versions have, and that contain the same data in both. */
     private final Set<String> kept;
@@ -48,27 +45,13 @@ final class StoreConsequences {
         this.before = before;
         this.after = after;
         this.topics = topics;
-        ownersBefore = owners(before);
-        ownersAfter = owners(after);
-        kept = new TreeSet<>(ownersBefore.keySet());
-        kept.retainAll(ownersAfter.keySet());
+        kept = new TreeSet<>(before.localStores());
+        kept.retainAll(after.localStores());
         kept.removeIf(store -> !store.equals(matchedStores.get(store)));
         refilledTables = findRefilledTables();
         refilled = refilledTables.stream()
                 .flatMap(processor -> processor.stores.stream())
                 .collect(Collectors.toSet());
-    }
-
-    /** Returns the first node that writes to each local store, in the order of the description. */
-    private static Map<String, Vertex> owners(TopologyGraph graph) {
-        Map<String, Vertex> owners = new LinkedHashMap<>();
-        for (Vertex vertex : graph.vertices) {
-            if (!vertex.isGlobal()) {
-                vertex.stores.forEach(
-                        store -> owners.putIfAbsent(store, graph.writers(store).get(0)));
-            }
-        }
-        return owners;
     }
 
     private Set<Vertex> findRefilledTables() {
@@ -118,13 +101,13 @@ final class StoreConsequences {
     }
 
     private boolean isReused(String store) {
-        return ownersBefore.containsKey(store) && ownersAfter.containsKey(store) && !kept.contains(store);
+        return before.localStores().contains(store) && after.localStores().contains(store) && !kept.contains(store);
     }
 
     private void addReusedNames() {
-        for (String store : ownersBefore.keySet()) {
-            Vertex newOwner = ownersAfter.get(store);
-            if (newOwner != null && !kept.contains(store)) {
+        for (String store : before.localStores()) {
+            if (isReused(store)) {
+                Vertex newOwner = after.writers(store).get(0);
                 consequences.add(Rule.STORE_NAME_REUSED
                         .ofStore(store, name(newOwner.name.text()))
                         .withRenumbering(renumbering));
@@ -134,7 +117,7 @@ final class StoreConsequences {
 
     private void addChanges(NameChanges stores) {
         for (Renaming store : stores.renamed()) {
-            if (!ownersBefore.containsKey(store.after()) && !refilled.contains(store.before())) {
+            if (!before.localStores().contains(store.after()) && !refilled.contains(store.before())) {
                 Consequence renamed = Rule.STORE_RENAMED
                         .ofStore(store.after(), name(store.before()))
                         .withStores(List.of(store.after(), store.before()));

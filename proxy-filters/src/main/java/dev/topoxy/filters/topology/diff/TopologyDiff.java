@@ -66,17 +66,6 @@ public record TopologyDiff(
                 && resources.isEmpty();
     }
 
-    /** Returns whether only generated numbers and the ids of subtopologies have changed. */
-    public boolean isMovesOnly() {
-        return subtopologies.stream()
-                        .allMatch(subtopology -> subtopology.before().isPresent()
-                                && subtopology.after().isPresent()
-                                && subtopology.nodes().isMovesOnly())
-                && globalNodes.isMovesOnly()
-                && globalStores.isRenumberingOnly()
-                && resources.isRenumberingOnly();
-    }
-
     /** Returns the differences as text for a terminal. */
     @Override
     public String toString() {

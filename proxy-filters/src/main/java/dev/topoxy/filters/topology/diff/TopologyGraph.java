@@ -185,6 +185,11 @@ final class TopologyGraph {
         return inputs;
     }
 
+    /** Returns the stores that are not global, in the order of the description. */
+    Set<String> localStores() {
+        return writers.keySet();
+    }
+
     /** Returns the vertices that may write to a local store; none if there is no such store. */
     List<Vertex> writers(String store) {
         return writers.getOrDefault(store, List.of());

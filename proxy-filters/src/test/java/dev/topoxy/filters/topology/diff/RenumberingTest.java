@@ -34,7 +34,7 @@ class RenumberingTest {
         TopologyDiff diff =
                 TopologyDiff.between("app", shape.describe(numbers(shape.size()), 0), shape.describe(numbers, 3));
 
-        assertThat(diff.isMovesOnly()).as(diff.toString()).isTrue();
+        assertThat(Diffs.isMovesOnly(diff)).as(diff.toString()).isTrue();
         assertThat(diff.subtopologies())
                 .allMatch(subtopology -> subtopology
                         .after()
@@ -69,7 +69,7 @@ class RenumberingTest {
                 TopologyDiff.between("app", shape.describe(numbers(shape.size()), 0), shape.describe(later, 0));
 
         assertThat(shape.size()).isGreaterThanOrEqualTo(2_000);
-        assertThat(diff.isMovesOnly()).isTrue();
+        assertThat(Diffs.isMovesOnly(diff)).isTrue();
     }
 
     @Test

@@ -133,7 +133,7 @@ class StreamsTopologyDiffTest {
     void reordering_the_parts_of_a_topology_only_renumbers_nodes() {
         TopologyDiff diff = diff(twoParts(List.of("a", "b", "c")), twoParts(List.of("c", "a", "b")));
 
-        assertThat(diff.isMovesOnly()).as(diff.toString()).isTrue();
+        assertThat(Diffs.isMovesOnly(diff)).as(diff.toString()).isTrue();
     }
 
     private static Topology twoParts(List<String> topics) {

@@ -127,7 +127,7 @@ class TopologyDiffTest {
                         "LOSS KSTREAM-REDUCE-STATE-STORE-0000000004 will contain the wrong data",
                         "INFO Subtopology 1 becomes subtopology 0",
                         "INFO Subtopology 0 becomes subtopology 1");
-        assertThat(diff.isMovesOnly()).isTrue();
+        assertThat(Diffs.isMovesOnly(diff)).isTrue();
     }
 
     private static StreamsGroupTopologyDescription twoCounts(String first, String second) {
@@ -144,7 +144,7 @@ class TopologyDiffTest {
     void unprocessed_records_in_a_renumbered_repartition_topic_are_skipped() {
         TopologyDiff diff = TopologyDiff.between("app", repartition("app", 3), repartition("app", 4));
 
-        assertThat(diff.isMovesOnly()).isTrue();
+        assertThat(Diffs.isMovesOnly(diff)).isTrue();
         assertThat(diff.resources().sourceTopics().isEmpty()).isTrue();
         assertThat(diff.resources().sinkTopics().isEmpty()).isTrue();
         assertThat(summary(diff))
@@ -216,7 +216,7 @@ class TopologyDiffTest {
                 .extracting(NodeMove::after)
                 .containsExactly("count");
         assertThat(summary(diff)).contains("LOSS totals will start empty");
-        assertThat(diff.isMovesOnly()).isFalse();
+        assertThat(Diffs.isMovesOnly(diff)).isFalse();
     }
 
     @Test
