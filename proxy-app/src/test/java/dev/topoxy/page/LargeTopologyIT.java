@@ -2,6 +2,7 @@ package dev.topoxy.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.testkit.RandomTopology;
@@ -10,8 +11,12 @@ import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -24,10 +29,14 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large topologies on the web page of a proxy with a heap of 64 MB. Skipped on machines without Chromium. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeTopologyIT {
 
     /** The descriptions are already stored, so the tests need no broker. */
@@ -170,5 +179,34 @@ class LargeTopologyIT {
         open("long-edges");
         browser.await("document.querySelector('.message')?.textContent.includes('Raise -Xmx')");
         browser.await("document.querySelector('.message pre')?.textContent.includes('p120')");
+    }
+
+    /** Runs last, because the notice stays for a minute. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void a_full_heap_share_is_named_on_the_page() throws IOException {
+        HostPort address = HostPort.parse(admin);
+        List<Socket> incomplete = new ArrayList<>();
+        try {
+            for (int i = 0; i < 30; i++) {
+                incomplete.add(new Socket(address.host(), address.port()));
+                incomplete
+                        .get(i)
+                        .getOutputStream()
+                        .write(("GET /" + "x".repeat(60_000)).getBytes(StandardCharsets.US_ASCII));
+            }
+            Socket last = incomplete.get(incomplete.size() - 1);
+            last.setSoTimeout(20_000);
+            assertThat(last.getInputStream().read()).as("rejection").isEqualTo('H');
+        } finally {
+            for (Socket socket : incomplete) {
+                socket.close();
+            }
+        }
+
+        open("windows");
+
+        browser.await("document.querySelector('.shortage-banner')?.textContent.includes('Raise -Xmx')");
+        browser.screenshot(PageCases.PICTURES.resolve("shortage.png"));
     }
 }

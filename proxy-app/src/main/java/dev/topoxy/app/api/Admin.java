@@ -2,18 +2,19 @@ package dev.topoxy.app.api;
 
 import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.drawing.Drawing;
-import dev.topoxy.app.http.AccessControl;
+import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.AdminPort;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.metrics.Metrics;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.app.metrics.PrometheusExport;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.NotAvailableException;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,11 +47,14 @@ public final class Admin implements AutoCloseable {
     private final ScheduledExecutorService background =
             Executors.newScheduledThreadPool(BACKGROUND_THREADS, new DefaultThreadFactory("admin-background", true));
     private final Map<BrokerCheck, Future<?>> brokerChecks = new HashMap<>();
-    private final Drawings drawings = new Drawings();
+    private final Heap heap;
+    private final Drawings drawings;
     private final AtomicBoolean drawingsPrepared = new AtomicBoolean();
     private volatile List<Applications> applications = List.of();
 
-    private Admin(AdminServer server, Health health, Metrics metrics) {
+    private Admin(AdminServer server, Heap heap, Health health, Metrics metrics) {
+        this.heap = heap;
+        this.drawings = new Drawings(heap.admin());
         this.server = server;
         this.health = health;
         this.metrics = metrics;
@@ -64,28 +69,63 @@ public final class Admin implements AutoCloseable {
      * @param metrics metrics to serve later
      * @throws IOException if the port cannot be bound; the message can be shown to the user
      */
-    public static Admin start(AdminConfig config, AdminPort port, Health health, Metrics metrics) throws IOException {
+    public static Admin start(AdminConfig config, AdminPort port, Heap heap, Health health, Metrics metrics)
+            throws IOException {
+        health.addHeap(heap);
         return new Admin(
-                AdminServer.start(config, port, HeapShare.of(HeapOwner.ADMIN), health.routes()), health, metrics);
+                AdminServer.start(config, port, heap.admin(), health.routes(), Admin::explain), heap, health, metrics);
+    }
+
+    static Optional<AdminResponse> explain(Throwable failure) {
+        if (failure instanceof NotAvailableException e) {
+            String detail = String.valueOf(e.getMessage());
+            return Optional.of(
+                    e.isTemporary() ? AdminResponse.retryLater(5, detail) : AdminResponse.problem(503, detail));
+        }
+        return Optional.empty();
     }
 
     /**
      * Serves the web page, the API and metrics, and checks periodically whether brokers are reachable. Another call
      * replaces the clusters.
      */
-    public void serve(List<ClusterConfig> clusters, List<GroupCatalog> catalogs, List<Applications> applications) {
-        List<Route> routes = new ArrayList<>(List.of(Route.get(
+    public void serve(List<ClusterConfig> clusters, List<Applications> applications) {
+        List<Route> routes = new ArrayList<>(health.routes());
+        routes.add(Route.get(
                 "/metrics",
-                AccessControl.Access.METRICS,
-                (request, arguments) -> AdminResponse.uncached(200, Metrics.CONTENT_TYPE, metrics.scrape()))));
-        routes.addAll(GroupApi.all(catalogs, drawings));
-        routes.addAll(ApplicationApi.routes(applications));
-        routes.add(ApplicationApi.metricsRoute(clusters, applications));
-        routes.addAll(LogApi.routes());
+                Access.METRICS,
+                request -> AdminResponse.uncached(200, Metrics.CONTENT_TYPE, metrics.scrape())));
+        routes.add(applicationMetrics(clusters, applications));
+        routes.addAll(apiRoutes(new Clusters(applications), drawings, heap));
         routes.addAll(PageFiles.routes(this::prepareDrawings));
         server.serve(routes);
         this.applications = List.copyOf(applications);
         checkBrokers(clusters);
+    }
+
+    static List<Route> apiRoutes(Clusters clusters, Drawings drawings, Heap heap) {
+        List<Route> routes = new ArrayList<>(LogApi.routes());
+        routes.addAll(new ApplicationApi(clusters, heap::shortages).routes());
+        routes.addAll(new GroupApi(clusters, drawings, heap::shortages).routes());
+        routes.addAll(new DiffApi(clusters, drawings).routes());
+        routes.addAll(new LineageApi(clusters, drawings, heap.admin().capacity() / 4).routes());
+        routes.add(new SearchApi(clusters).route());
+        return routes;
+    }
+
+    /** Returns the route for the Prometheus metrics of the clusters that export them. */
+    private static Route applicationMetrics(List<ClusterConfig> configs, List<Applications> clusters) {
+        List<String> enabled = configs.stream()
+                .filter(config ->
+                        config.telemetry().filter(TelemetrySettings::prometheus).isPresent())
+                .map(ClusterConfig::name)
+                .toList();
+        List<Applications> exported = clusters.stream()
+                .filter(cluster -> enabled.contains(cluster.groups().cluster()))
+                .toList();
+        return Route.get(
+                "/metrics/applications",
+                request -> AdminResponse.text(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(exported, out)));
     }
 
     private void prepareDrawings() {

@@ -4,116 +4,96 @@ import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.DiffDiagram;
 import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
-import dev.topoxy.app.http.BadRequestException;
+import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Json;
-import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** API endpoints that compare two descriptions, of one group or of two groups. */
-final class DiffApi {
+record DiffApi(Clusters clusters, Drawings drawings) {
 
-    private final GroupCatalogs clusters;
-    private final Drawings drawings;
-
-    DiffApi(GroupCatalogs clusters, Drawings drawings) {
-        this.clusters = clusters;
-        this.drawings = drawings;
-    }
+    /** The memory for a comparison and its text, as a multiple of the size of one description. */
+    private static final int COPIES = 4;
 
     /**
-     * A comparison needs about as much memory as both descriptions together. Its text may need the same amount again.
-     */
-    private static final int COPIES = 2;
-
-    /**
-     * Two versions to compare.
+     * Two versions to compare. Their descriptions are only read for clients that do not have the response.
      *
      * @param applicationId group of the later version
      * @param sameGroup whether both versions belong to one group; differences between groups have no consequences,
      *     because each group has separate state and internal topics
      */
     private record Pair(
+            GroupCatalog cluster,
             String applicationId,
             boolean sameGroup,
             DescriptionVersion from,
-            DescriptionVersion to,
-            GroupCatalog cluster,
-            HeapReservation memory) {
+            DescriptionVersion to) {
 
-        Compared compare() {
-            StreamsGroupTopologyDescription before = cluster.description(from, memory);
-            StreamsGroupTopologyDescription after = cluster.description(to, memory);
-            memory.acquire(COPIES * memory.bytes());
-            TopologyDiff diff = TopologyDiff.between(applicationId, before, after);
-            TopologyDiff differences = sameGroup
+        TopologyDiff diff() {
+            TopologyDiff diff = TopologyDiff.between(
+                    applicationId, cluster.description(from, COPIES), cluster.description(to, COPIES));
+            return sameGroup
                     ? diff
                     : new TopologyDiff(
                             diff.subtopologies(), diff.globalNodes(), diff.globalStores(), diff.resources(), List.of());
-            return new Compared(before, after, differences);
         }
 
-        String text() {
-            return from.equals(to)
-                    ? "Nothing to compare: both are the version of " + to.storedAt() + ", " + to.id() + ".\n"
-                    : compare().diff.toString();
+        AdminResponse json() {
+            return tagged(AdminResponse.json(() -> Diff.of(applicationId, diff(), from, to)));
         }
 
-        Diagram diagram() {
-            Compared compared = compare();
-            return DiffDiagram.of(compared.diff, compared.before, compared.after, memory::acquire);
+        AdminResponse text() {
+            return tagged(AdminResponse.text(
+                    AdminResponse.TEXT,
+                    out -> out.append(
+                            from.equals(to)
+                                    ? "Nothing to compare: both are the version of " + to.storedAt() + ", " + to.id()
+                                            + ".\n"
+                                    : diff().toString())));
+        }
+
+        AdminResponse drawing(Drawings drawings) {
+            return tagged(AdminResponse.json(() -> drawings.of(diagram(), applicationId)));
+        }
+
+        private Diagram diagram() {
+            StreamsGroupTopologyDescription before = cluster.description(from, COPIES);
+            StreamsGroupTopologyDescription after = cluster.description(to, COPIES);
+            return DiffDiagram.of(TopologyDiff.between(applicationId, before, after), before, after);
+        }
+
+        private AdminResponse tagged(AdminResponse response) {
+            return response.version(Clusters.tag(from) + "-" + Clusters.tag(to));
         }
     }
-
-    /** Two descriptions and their differences. */
-    private record Compared(
-            StreamsGroupTopologyDescription before, StreamsGroupTopologyDescription after, TopologyDiff diff) {}
 
     List<Route> routes() {
-        List<Route> routes = new ArrayList<>();
-        for (boolean oneGroup : new boolean[] {true, false}) {
-            routes.add(diff(
-                    oneGroup,
-                    "/diff",
-                    pair -> AdminResponse.ok(
-                            AdminResponse.JSON,
-                            out -> Json.write(
-                                    GroupJson.diff(pair.applicationId, pair.compare().diff, pair.from, pair.to),
-                                    out))));
-            routes.add(diff(
-                    oneGroup,
-                    "/diff.txt",
-                    pair -> AdminResponse.ok(AdminResponse.TEXT, out -> out.append(pair.text()))));
-        }
-        routes.add(
-                diff(true, "/drawing/diff", pair -> drawings.response(pair::diagram, pair.applicationId, pair.memory)));
-        return routes;
-    }
-
-    private Route diff(boolean oneGroup, String document, Function<Pair, AdminResponse> toResponse) {
-        String path = oneGroup ? GroupApi.GROUP : GroupApi.CLUSTER;
-        return Route.heavy(path + document, (request, arguments) -> {
-            GroupCatalog cluster = clusters.cluster(arguments.get(0));
-            Pair pair = oneGroup ? versions(request, cluster, arguments.get(1)) : groups(request, cluster);
-            return toResponse.apply(pair).version(GroupCatalogs.tag(pair.from) + "-" + GroupCatalogs.tag(pair.to));
-        });
+        return List.of(
+                Route.heavy(
+                        Clusters.GROUP + "/diff", request -> versions(request).json()),
+                Route.heavy(
+                        Clusters.GROUP + "/diff.txt",
+                        request -> versions(request).text()),
+                Route.heavy(
+                        Clusters.GROUP + "/drawing/diff",
+                        request -> versions(request).drawing(drawings)),
+                Route.heavy(
+                        Clusters.CLUSTER + "/diff", request -> groups(request).json()),
+                Route.heavy(
+                        Clusters.CLUSTER + "/diff.txt",
+                        request -> groups(request).text()));
     }
 
     /** Returns the requested versions of a group. The defaults are the newest description and the previous one. */
-    private static Pair versions(AdminRequest request, GroupCatalog cluster, String group) {
-        GroupDocument document = GroupCatalogs.document(cluster, group);
-        DescriptionVersion to = GroupCatalogs.version(cluster, document, request.parameter("to"), document.current());
-        DescriptionVersion from =
-                GroupCatalogs.version(cluster, document, request.parameter("from"), before(document, to));
-        return new Pair(group, true, from, to, cluster, request.memory());
+    private Pair versions(AdminRequest request) {
+        GroupDocument document = clusters.document(request);
+        DescriptionVersion to = clusters.version(request, "to", document).orElse(document.current());
+        DescriptionVersion from = clusters.version(request, "from", document).orElse(before(document, to));
+        return new Pair(clusters.groups(request), document.groupId(), true, from, to);
     }
 
     /** Returns the version that another one has replaced, or was meant to replace. */
@@ -128,21 +108,26 @@ final class DiffApi {
                 .orElse(previous);
     }
 
-    private static Pair groups(AdminRequest request, GroupCatalog cluster) {
+    private Pair groups(AdminRequest request) {
+        GroupCatalog cluster = clusters.groups(request);
         String fromGroup = required(request, "fromGroup");
         String toGroup = required(request, "toGroup");
-        GroupDocument fromDocument = GroupCatalogs.document(cluster, fromGroup);
-        GroupDocument toDocument = GroupCatalogs.document(cluster, toGroup);
-        DescriptionVersion from =
-                GroupCatalogs.version(cluster, fromDocument, request.parameter("from"), fromDocument.current());
-        DescriptionVersion to =
-                GroupCatalogs.version(cluster, toDocument, request.parameter("to"), toDocument.current());
-        return new Pair(toGroup, fromGroup.equals(toGroup), from, to, cluster, request.memory());
+        return new Pair(
+                cluster,
+                toGroup,
+                fromGroup.equals(toGroup),
+                version(request, fromGroup, "from"),
+                version(request, toGroup, "to"));
+    }
+
+    private DescriptionVersion version(AdminRequest request, String group, String parameter) {
+        GroupDocument document = clusters.document(request, group);
+        return clusters.version(request, parameter, document).orElse(document.current());
     }
 
     private static String required(AdminRequest request, String name) {
-        Optional<String> value = request.parameter(name).filter(text -> !text.isEmpty());
-        return value.orElseThrow(
-                () -> new BadRequestException("Set the parameters fromGroup and toGroup to the ids of two groups."));
+        return request.parameter(name)
+                .orElseThrow(() ->
+                        HttpException.badRequest("Set the parameters fromGroup and toGroup to the ids of two groups."));
     }
 }

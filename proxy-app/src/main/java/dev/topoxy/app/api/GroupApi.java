@@ -1,254 +1,152 @@
 package dev.topoxy.app.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.drawing.DescribeText;
+import dev.topoxy.app.drawing.Diagram;
+import dev.topoxy.app.drawing.Drawing;
 import dev.topoxy.app.drawing.TopologyDiagram;
-import dev.topoxy.app.http.AccessControl;
 import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
-import dev.topoxy.app.http.BadRequestException;
-import dev.topoxy.app.http.NotFoundException;
+import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.http.Router;
-import dev.topoxy.app.json.Json;
-import dev.topoxy.core.limit.HeapReservation;
-import dev.topoxy.core.limit.HeapShareFullException;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.DescriptionState;
 import dev.topoxy.filters.application.Group;
 import dev.topoxy.filters.application.GroupCatalog;
-import dev.topoxy.filters.application.NotAvailableException;
-import dev.topoxy.filters.application.TopologySummary;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
-import dev.topoxy.filters.group.PartialTopology;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
-/** API endpoints for clusters, their groups, and the descriptions of each group. */
-final class GroupApi {
+/**
+ * API endpoints for clusters, their groups, and the descriptions of each group.
+ *
+ * @param shortages returns the bounds on memory that have been reached
+ */
+record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> shortages) {
 
-    static final String CLUSTERS = "/api/v1/clusters";
-    static final String CLUSTER = CLUSTERS + "/{cluster}";
-    static final String GROUP = CLUSTER + "/groups/{group}";
-
+    private static final String GROUP = Clusters.GROUP;
     private static final int MAX_PER_PAGE = 1_000;
 
-    private final GroupCatalogs clusters;
-    private final Drawings drawings;
-
-    GroupApi(GroupCatalogs clusters, Drawings drawings) {
-        this.clusters = clusters;
-        this.drawings = drawings;
-    }
-
-    /** Returns all API routes for topologies. */
-    static List<Route> all(List<GroupCatalog> clusters, Drawings drawings) {
-        GroupCatalogs catalogs = new GroupCatalogs(clusters);
-        List<Route> all = new ArrayList<>(new GroupApi(catalogs, drawings).routes());
-        all.addAll(new DiffApi(catalogs, drawings).routes());
-        all.addAll(new LineageApi(catalogs, drawings).routes());
-        all.addAll(new SearchApi(catalogs).routes());
-        return all;
-    }
-
-    private List<Route> routes() {
-        List<Route> routes = new ArrayList<>(List.of(
-                Route.get(CLUSTERS, AccessControl.Access.DATA, (request, arguments) -> clusters()),
-                Route.get(
-                        CLUSTER + "/groups",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> groups(request, clusters.cluster(arguments.get(0)))),
+    List<Route> routes() {
+        return List.of(
+                Route.get(Clusters.PATH, request -> AdminResponse.json(clusterList())),
+                Route.get(Clusters.CLUSTER + "/groups", request -> AdminResponse.json(groups(request))),
                 Route.get(
                         GROUP,
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> group(request, clusters.cluster(arguments.get(0)), arguments.get(1))),
+                        request -> AdminResponse.json(GroupState.of(clusters.groups(request), group(request), true))),
                 Route.get(
-                        GROUP + "/history",
-                        AccessControl.Access.DATA,
-                        (request, arguments) ->
-                                history(GroupCatalogs.document(clusters.cluster(arguments.get(0)), arguments.get(1)))),
-                Route.get(
-                        GROUP + "/topology",
-                        AccessControl.Access.DATA,
-                        topology((version, description) -> AdminResponse.ok(
-                                AdminResponse.JSON,
-                                out -> Json.write(
-                                        GroupJson.version(version.version)
-                                                .with("group", version.group)
-                                                .with("topology", GroupJson.description(description.get())),
-                                        out)))),
-                Route.get(
-                        GROUP + "/topology.txt",
-                        AccessControl.Access.DATA,
-                        topology((version, description) -> AdminResponse.ok(
-                                AdminResponse.TEXT, out -> DescribeText.write(description.get(), out)))),
+                        GROUP + "/history", request -> AdminResponse.json(GroupHistory.of(clusters.document(request)))),
+                Route.heavy(GROUP + "/topology", request -> topology(request, GroupApi::json)),
+                Route.heavy(GROUP + "/topology.txt", request -> topology(request, GroupApi::text)),
                 Route.heavy(
-                        GROUP + "/drawing",
-                        (request, arguments) ->
-                                drawing(request, clusters.cluster(arguments.get(0)), arguments.get(1)))));
-        for (DiagramFormat format : DiagramFormat.values()) {
-            routes.add(Route.get(
-                    GROUP + "/topology" + format.extension(),
-                    AccessControl.Access.DATA,
-                    topology((version, description) -> format.of(
-                            () -> TopologyDiagram.of(description.get(), version.memory::acquire), version.group))));
-            routes.add(Route.get(
-                    GROUP + "/partial-topology" + format.extension(),
-                    AccessControl.Access.DATA,
-                    (request, arguments) ->
-                            partialTopology(format, request, clusters.cluster(arguments.get(0)), arguments.get(1))));
-        }
-        return routes;
+                        GROUP + "/topology.dot",
+                        request -> topology(request, each -> Drawings.dot(each::diagram, each.group))),
+                Route.heavy(
+                        GROUP + "/topology.mmd", request -> topology(request, each -> Drawings.mermaid(each::diagram))),
+                Route.get(
+                        GROUP + "/partial-topology.dot",
+                        request -> Drawings.dot(() -> partial(request), request.argument("group") + " (partial)")),
+                Route.get(GROUP + "/partial-topology.mmd", request -> Drawings.mermaid(() -> partial(request))),
+                Route.heavy(GROUP + "/drawing", this::drawing));
     }
 
-    /** The group and version that a request for a topology refers to. */
-    private record Requested(String group, DescriptionVersion version, HeapReservation memory) {}
-
-    /** Creates a response. Calls the supplier only if the description is needed. */
-    @FunctionalInterface
-    private interface Renderer {
-        AdminResponse render(Requested version, Supplier<StreamsGroupTopologyDescription> description);
+    private ClusterList clusterList() {
+        return new ClusterList(
+                clusters.all().stream()
+                        .map(Applications::groups)
+                        .map(ClusterList.Item::of)
+                        .toList(),
+                shortages.get());
     }
 
-    private Route.Endpoint topology(Renderer renderer) {
-        return (request, arguments) -> {
-            GroupCatalog cluster = clusters.cluster(arguments.get(0));
-            GroupDocument document = GroupCatalogs.document(cluster, arguments.get(1));
-            DescriptionVersion version =
-                    GroupCatalogs.version(cluster, document, request.parameter("version"), document.current());
-            return renderer.render(
-                            new Requested(document.groupId(), version, request.memory()),
-                            () -> cluster.description(version, request.memory()))
-                    .version(GroupCatalogs.tag(version));
-        };
-    }
-
-    /** Returns the drawing of a description, or of the partial topology if no description is stored. */
-    private AdminResponse drawing(AdminRequest request, GroupCatalog cluster, String id) {
-        HeapReservation memory = request.memory();
-        Optional<PartialTopology> partial = cluster.group(id).flatMap(Group::partialTopology);
-        if (partial.isPresent() && cluster.document(id).isEmpty()) {
-            return drawings.partial(
-                    TopologyDiagram.of(partial.get(), id, memory::acquire),
-                    id,
-                    GroupCatalogs.reason(GroupCatalogs.group(cluster, id)),
-                    memory);
-        }
-        GroupDocument document = GroupCatalogs.document(cluster, id);
-        DescriptionVersion version =
-                GroupCatalogs.version(cluster, document, request.parameter("version"), document.current());
-        return drawings.response(
-                        () -> TopologyDiagram.of(cluster.description(version, memory), memory::acquire), id, memory)
-                .version(GroupCatalogs.tag(version));
-    }
-
-    private AdminResponse clusters() {
-        return AdminResponse.json(Json.object()
-                .with(
-                        "clusters",
-                        clusters.all().stream()
-                                .map(cluster -> {
-                                    Map<DescriptionState, Integer> counts = cluster.counts();
-                                    Json.Members states = Json.object();
-                                    Arrays.stream(DescriptionState.values())
-                                            .forEach(state ->
-                                                    states.with(GroupJson.word(state), counts.getOrDefault(state, 0)));
-                                    return Json.object()
-                                            .with("cluster", cluster.cluster())
-                                            .with("loaded", cluster.isLoaded())
-                                            .with("showsDescriptions", cluster.hasHistory())
-                                            .with("groups", states);
-                                })
-                                .toList()));
-    }
-
-    private static AdminResponse groups(AdminRequest request, GroupCatalog cluster) {
+    private GroupList groups(AdminRequest request) {
+        GroupCatalog cluster = clusters.groups(request);
         int offset = request.number("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.number("limit", 100, 1, MAX_PER_PAGE);
         String search = request.parameter("search").orElse("").toLowerCase(Locale.ROOT);
-        Optional<String> state = request.parameter("state");
-        if (state.isPresent()
-                && Arrays.stream(DescriptionState.values())
-                        .noneMatch(each -> GroupJson.word(each).equals(state.get()))) {
-            throw new BadRequestException("There is no such state. See /api/v1/openapi.json.");
-        }
+        Optional<DescriptionState> state = request.parameter("state").map(GroupApi::state);
         SummaryReader summaries = new SummaryReader(cluster);
-        List<String> page = new ArrayList<>();
-        int total = 0;
-        for (String id : cluster.ids(request.memory())) {
-            if (isInState(cluster, id, state) && summaries.matches(id, search)) {
-                if (total >= offset && page.size() < limit) {
-                    page.add(id);
-                }
-                total++;
-            }
+        List<String> found = cluster.ids().stream()
+                .filter(id ->
+                        state.isEmpty() || cluster.group(id).map(Group::state).equals(state))
+                .filter(id -> summaries.matches(id, search))
+                .toList();
+        List<GroupState> page = found.stream()
+                .skip(offset)
+                .limit(limit)
+                .flatMap(id -> cluster.group(id).stream())
+                .map(group -> GroupState.of(cluster, group, false))
+                .toList();
+        return new GroupList(found.size(), offset, summaries.skipped(), page, shortages.get());
+    }
+
+    private static DescriptionState state(String word) {
+        return Arrays.stream(DescriptionState.values())
+                .filter(state -> Records.word(state).equals(word))
+                .findFirst()
+                .orElseThrow(() -> HttpException.badRequest("There is no such state. See /api/v1/openapi.json."));
+    }
+
+    private Group group(AdminRequest request) {
+        return clusters.groups(request)
+                .group(request.argument("group"))
+                .orElseThrow(() -> HttpException.notFound("There is no such group."));
+    }
+
+    /** The version that a request refers to. Its description is only read for clients that do not have the response. */
+    private record Requested(GroupCatalog cluster, String group, DescriptionVersion version) {
+
+        StreamsGroupTopologyDescription description() {
+            return cluster.description(version, 1);
         }
-        return AdminResponse.json(Json.object()
-                .with("total", total)
-                .with("offset", offset)
-                .with("skipped", summaries.skipped())
-                .with(
-                        "groups",
-                        page.stream()
-                                .flatMap(id -> cluster.group(id).stream())
-                                .map(group -> GroupJson.group(group, description(cluster, group, GroupJson::sizes)))));
-    }
 
-    private static boolean isInState(GroupCatalog cluster, String id, Optional<String> state) {
-        return state.isEmpty()
-                || cluster.group(id)
-                        .filter(group -> GroupJson.word(group.state()).equals(state.get()))
-                        .isPresent();
-    }
-
-    private static AdminResponse group(AdminRequest request, GroupCatalog cluster, String id) {
-        Group group = GroupCatalogs.group(cluster, id);
-        Json.Members description = description(cluster, group, summary -> {
-            request.memory().acquire(summary.heapBytes());
-            return GroupJson.summary(summary);
-        });
-        return AdminResponse.json(GroupJson.group(group, description)
-                .with(
-                        "topologyChanges",
-                        GroupJson.word(cluster.allowedChanges(id)).replace('_', '-'))
-                .with("partialTopology", group.partialTopology().map(GroupJson::partialTopology)));
-    }
-
-    /**
-     * Returns the member {@code description}, or {@code problem} with the reason if a stored description cannot be
-     * read.
-     */
-    private static Json.Members description(
-            GroupCatalog cluster, Group group, Function<TopologySummary, Json.Members> toJson) {
-        try {
-            return Json.object().with("description", cluster.withSummary(group.id(), toJson));
-        } catch (NotAvailableException e) {
-            return Json.object().with("problem", e.getMessage());
-        } catch (HeapShareFullException e) {
-            return Json.object().with("problem", Router.detail(e));
+        Diagram diagram() {
+            return TopologyDiagram.of(description());
         }
     }
 
-    private static AdminResponse history(GroupDocument document) {
-        return AdminResponse.json(Json.object()
-                .with("group", document.groupId())
-                .with("versions", document.versions().stream().map(GroupJson::version))
-                .with(
-                        "rejected",
-                        document.rejected().stream().map(rejection -> GroupJson.rejected(rejection, document))));
+    private AdminResponse topology(AdminRequest request, Function<Requested, AdminResponse> format) {
+        GroupDocument document = clusters.document(request);
+        DescriptionVersion version =
+                clusters.version(request, "version", document).orElse(document.current());
+        return format.apply(new Requested(clusters.groups(request), document.groupId(), version))
+                .version(Clusters.tag(version));
     }
 
-    private static AdminResponse partialTopology(
-            DiagramFormat format, AdminRequest request, GroupCatalog cluster, String id) {
-        PartialTopology topology = cluster.group(id)
-                .flatMap(Group::partialTopology)
-                .orElseThrow(() -> new NotFoundException("There is no partial topology of this group."));
-        return format.of(() -> TopologyDiagram.of(topology, id, request.memory()::acquire), id + " (partial)");
+    private static AdminResponse json(Requested topology) {
+        return AdminResponse.json(() -> GroupTopology.of(topology.group, topology.version, topology.description()));
+    }
+
+    private static AdminResponse text(Requested topology) {
+        return AdminResponse.text(AdminResponse.TEXT, out -> DescribeText.write(topology.description(), out));
+    }
+
+    /** A drawing of only topics and subtopologies, and the reason why nothing more is known. */
+    record PartialDrawing(@JsonUnwrapped Drawing drawing, boolean partial, String reason) {}
+
+    /** Returns the drawing of a description, or of the partial topology if no description is stored. */
+    private AdminResponse drawing(AdminRequest request) {
+        GroupCatalog cluster = clusters.groups(request);
+        String id = request.argument("group");
+        if (cluster.partialTopology(id).isPresent() && cluster.document(id).isEmpty()) {
+            return AdminResponse.json(
+                    new PartialDrawing(drawings.of(partial(request), id), true, Clusters.reason(group(request))));
+        }
+        return topology(request, each -> AdminResponse.json(() -> drawings.of(each.diagram(), id)));
+    }
+
+    private Diagram partial(AdminRequest request) {
+        String id = request.argument("group");
+        return clusters.groups(request)
+                .partialTopology(id)
+                .map(topology -> TopologyDiagram.of(topology, id))
+                .orElseThrow(() -> HttpException.notFound("There is no partial topology of this group."));
     }
 }

@@ -1,6 +1,7 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.app.http.AccessControl;
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Json;
@@ -67,6 +68,11 @@ public final class Health implements MetricSource {
         add(name, Effect.DEGRADED, failure);
     }
 
+    /** Adds the condition that no share of the heap is full. Clients are still served while one is. */
+    public void addHeap(Heap heap) {
+        addOptional("heap", () -> heap.shortages().stream().reduce((one, other) -> one + " " + other));
+    }
+
     /** Removes a condition, if it exists. */
     public void remove(String name) {
         conditions.removeIf(condition -> condition.name.equals(name));
@@ -88,29 +94,19 @@ public final class Health implements MetricSource {
 
     public List<Route> routes() {
         return List.of(
-                Route.quick(
-                        "/livez", AccessControl.Access.HEALTH, (request, arguments) -> status(200, "alive", List.of())),
-                Route.quick(
+                Route.get("/livez", Access.HEALTH, request -> status(200, "alive", List.of())),
+                Route.get(
                         "/startupz",
-                        AccessControl.Access.HEALTH,
-                        (request, arguments) ->
-                                listening ? status(200, "started", List.of()) : status(503, "starting", List.of())),
-                Route.quick("/readyz", AccessControl.Access.HEALTH, (request, arguments) -> readiness()));
+                        Access.HEALTH,
+                        request -> status(listening ? 200 : 503, listening ? "started" : "starting", List.of())),
+                Route.get("/readyz", Access.HEALTH, request -> readiness()));
     }
 
     private AdminResponse readiness() {
         List<Finding> findings = findings();
         boolean ready = isReady(findings);
         boolean degraded = findings.stream().anyMatch(finding -> finding.failure.isPresent());
-        return status(
-                ready ? 200 : 503,
-                ready ? (degraded ? "degraded" : "ready") : "not ready",
-                findings.stream()
-                        .map(finding -> Json.object()
-                                .with("condition", finding.condition.name)
-                                .with("ok", finding.failure.isEmpty())
-                                .with("failure", finding.failure))
-                        .toList());
+        return status(ready ? 200 : 503, ready ? (degraded ? "degraded" : "ready") : "not ready", findings);
     }
 
     private List<Finding> findings() {
@@ -129,12 +125,25 @@ public final class Health implements MetricSource {
                 && (brokers.isEmpty() || brokers.stream().anyMatch(finding -> finding.failure.isEmpty()));
     }
 
-    private static AdminResponse status(int status, String text, List<Json.Members> conditions) {
-        Json.Members body = Json.object().with("status", text);
-        if (!conditions.isEmpty()) {
-            body.with("conditions", conditions);
-        }
-        return AdminResponse.uncached(status, AdminResponse.JSON, Json.text(body));
+    /** Writes the response without records, so that a proxy that only gets health checks never loads Jackson databind. */
+    private static AdminResponse status(int status, String text, List<Finding> findings) {
+        String body = Json.object(json -> {
+            json.writeStringField("status", text);
+            if (!findings.isEmpty()) {
+                json.writeArrayFieldStart("conditions");
+                for (Finding finding : findings) {
+                    json.writeStartObject();
+                    json.writeStringField("condition", finding.condition.name);
+                    json.writeBooleanField("ok", finding.failure.isEmpty());
+                    if (finding.failure.isPresent()) {
+                        json.writeStringField("failure", finding.failure.get());
+                    }
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+            }
+        });
+        return AdminResponse.uncached(status, AdminResponse.JSON, body);
     }
 
     @Override

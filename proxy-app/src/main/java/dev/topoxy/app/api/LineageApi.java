@@ -1,89 +1,70 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.drawing.Diagram;
-import dev.topoxy.app.drawing.LineageDiagram;
-import dev.topoxy.app.http.AccessControl;
+import dev.topoxy.app.drawing.Diagram.Kind;
+import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
+import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Json;
-import dev.topoxy.filters.application.Group;
-import dev.topoxy.filters.application.GroupCatalog;
-import dev.topoxy.filters.application.TopologySummary;
-import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.core.limit.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * API endpoints for the connections between groups: readers and writers of a topic, users of a store, and the lineage
- * of all groups.
+ * API endpoints for the connections between groups: readers and writers of a topic, users of a store, and the lineage of
+ * all groups. Each response counts the descriptions that cannot be read in {@code skipped}.
+ *
+ * @param maxBytes limit for the heap size of a lineage
  */
-final class LineageApi {
+record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
 
-    private final GroupCatalogs clusters;
-    private final Drawings drawings;
+    private static final String LINEAGE = Clusters.CLUSTER + "/lineage";
 
-    LineageApi(GroupCatalogs clusters, Drawings drawings) {
-        this.clusters = clusters;
-        this.drawings = drawings;
-    }
+    record TopicUsers(String topic, List<String> readers, List<String> writers, List<String> internalTo, int skipped) {}
+
+    record StoreUsers(String store, List<String> users, int skipped) {}
+
+    record Lineage(List<Topics> applications, int skipped) {}
+
+    /** The external topics of an application. Those that it writes are unknown without a description. */
+    record Topics(
+            String group, List<String> reads, @Nullable List<String> writes) {}
 
     List<Route> routes() {
-        List<Route> routes = new ArrayList<>(List.of(
-                Route.get(
-                        GroupApi.CLUSTER + "/topics/{topic}",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> topic(request, clusters.cluster(arguments.get(0)), arguments.get(1))),
-                Route.get(
-                        GroupApi.CLUSTER + "/stores/{store}",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> store(request, clusters.cluster(arguments.get(0)), arguments.get(1))),
-                Route.get(
-                        GroupApi.CLUSTER + "/lineage",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> lineage(request, clusters.cluster(arguments.get(0)))),
-                Route.heavy(GroupApi.CLUSTER + "/lineage/drawing", (request, arguments) -> {
-                    GroupCatalog cluster = clusters.cluster(arguments.get(0));
-                    return drawings.response(() -> diagram(request, cluster), "", request.memory());
-                })));
-        for (DiagramFormat format : DiagramFormat.values()) {
-            routes.add(Route.get(
-                    GroupApi.CLUSTER + "/lineage" + format.extension(),
-                    AccessControl.Access.DATA,
-                    (request, arguments) -> {
-                        GroupCatalog cluster = clusters.cluster(arguments.get(0));
-                        return format.of(() -> diagram(request, cluster), "Lineage");
-                    }));
-        }
-        return routes;
+        return List.of(
+                Route.get(Clusters.CLUSTER + "/topics/{topic}", request -> AdminResponse.json(topic(request))),
+                Route.get(Clusters.CLUSTER + "/stores/{store}", request -> AdminResponse.json(store(request))),
+                Route.heavy(LINEAGE, request -> AdminResponse.json(lineage(request))),
+                Route.heavy(LINEAGE + ".dot", request -> Drawings.dot(() -> diagram(request), "Lineage")),
+                Route.heavy(LINEAGE + ".mmd", request -> Drawings.mermaid(() -> diagram(request))),
+                Route.heavy(LINEAGE + "/drawing", request -> AdminResponse.json(drawings.of(diagram(request), ""))));
     }
 
-    private static AdminResponse topic(AdminRequest request, GroupCatalog cluster, String topic) {
+    private TopicUsers topic(AdminRequest request) {
+        String topic = request.argument("topic");
         List<String> readers = new ArrayList<>();
         List<String> writers = new ArrayList<>();
         List<String> internal = new ArrayList<>();
-        SummaryReader summaries = new SummaryReader(cluster);
-        for (String id : cluster.ids(request.memory())) {
-            Optional<TopologySummary> known = summaries.read(id, summary -> {
-                addIf(summary.reads().contains(topic), id, readers);
-                addIf(summary.writes().contains(topic), id, writers);
-                addIf(summary.internal().contains(topic), id, internal);
-                return summary;
-            });
-            if (known.isEmpty()) {
-                partial(cluster, id)
-                        .ifPresent(topology -> addIf(topology.sourceTopics().contains(topic), id, readers));
-            }
-        }
-        return AdminResponse.json(Json.object()
-                .with("topic", topic)
-                .with("readers", readers)
-                .with("writers", writers)
-                .with("internalTo", internal)
-                .with("skipped", summaries.skipped()));
+        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        summaries.forEach(names -> {
+            addIf(names.reads().contains(topic), names.group(), readers);
+            addIf(names.writes().contains(topic), names.group(), writers);
+            addIf(names.internal().contains(topic), names.group(), internal);
+        });
+        return new TopicUsers(topic, readers, writers, internal, summaries.skipped());
+    }
+
+    private StoreUsers store(AdminRequest request) {
+        String store = request.argument("store");
+        List<String> users = new ArrayList<>();
+        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        summaries.forEach(names -> addIf(names.stores().contains(store), names.group(), users));
+        return new StoreUsers(store, users, summaries.skipped());
     }
 
     private static void addIf(boolean used, String id, List<String> users) {
@@ -92,55 +73,35 @@ final class LineageApi {
         }
     }
 
-    private static AdminResponse store(AdminRequest request, GroupCatalog cluster, String store) {
-        SummaryReader summaries = new SummaryReader(cluster);
-        List<String> users = cluster.ids(request.memory()).stream()
-                .filter(id -> summaries
-                        .read(id, summary -> summary.stores().contains(store))
-                        .orElse(false))
-                .toList();
-        return AdminResponse.json(
-                Json.object().with("store", store).with("users", users).with("skipped", summaries.skipped()));
-    }
-
-    private static AdminResponse lineage(AdminRequest request, GroupCatalog cluster) {
-        SummaryReader summaries = new SummaryReader(cluster);
-        return AdminResponse.json(Json.object()
-                .with(
-                        "applications",
-                        cluster.ids(request.memory()).stream().flatMap(id -> topics(cluster, id, summaries)))
-                .with("skipped", (Supplier<Integer>) summaries::skipped));
-    }
-
-    /** Returns the topics of an application. If its description is unknown, the topics that it writes are absent. */
-    private static Stream<Json.Members> topics(GroupCatalog cluster, String id, SummaryReader summaries) {
-        Optional<Json.Members> described = summaries.read(
-                id, summary -> Json.object().with("reads", summary.reads()).with("writes", summary.writes()));
-        Optional<Json.Members> known = described.or(() ->
-                partial(cluster, id).map(topology -> Json.object().with("reads", topology.sourceTopics())));
-        return known.stream().map(topics -> Json.object().with("group", id).withAll(topics));
-    }
-
-    private static Optional<PartialTopology> partial(GroupCatalog cluster, String id) {
-        return cluster.group(id).flatMap(Group::partialTopology);
-    }
-
-    /**
-     * Returns the lineage diagram. An application whose description cannot be read is drawn by its partial topology, or
-     * omitted.
-     */
-    private static Diagram diagram(AdminRequest request, GroupCatalog cluster) {
-        LineageDiagram diagram = new LineageDiagram(request.memory()::acquire);
-        SummaryReader summaries = new SummaryReader(cluster);
-        for (String id : cluster.ids(request.memory())) {
-            Optional<TopologySummary> drawn = summaries.read(id, summary -> {
-                diagram.add(id, summary);
-                return summary;
-            });
-            if (drawn.isEmpty()) {
-                partial(cluster, id).ifPresent(topology -> diagram.add(id, topology));
+    private Lineage lineage(AdminRequest request) {
+        List<Topics> applications = new ArrayList<>();
+        AtomicLong bytes = new AtomicLong();
+        SummaryReader summaries = new SummaryReader(clusters.groups(request));
+        summaries.forEach(names -> {
+            Topics topics = new Topics(names.group(), names.reads(), names.described() ? names.writes() : null);
+            if (bytes.addAndGet(HeapSize.of(topics)) > maxBytes) {
+                throw new HttpException(503, "The lineage needs more memory than it may use. Raise -Xmx.");
             }
+            applications.add(topics);
+        });
+        return new Lineage(applications, summaries.skipped());
+    }
+
+    /** Returns a diagram of all applications and the topics between them. */
+    private Diagram diagram(AdminRequest request) {
+        Diagram diagram = new Diagram();
+        for (Topics topics : lineage(request).applications) {
+            List<String> writes = Objects.requireNonNullElse(topics.writes, List.of());
+            int application = shape(diagram, Kind.APPLICATION, topics.group, topics.writes == null ? "partial" : "");
+            topics.reads.stream()
+                    .sorted()
+                    .forEach(topic -> diagram.line(shape(diagram, Kind.TOPIC, topic, ""), application, Mark.NONE));
+            writes.forEach(topic -> diagram.line(application, shape(diagram, Kind.TOPIC, topic, ""), Mark.NONE));
         }
-        return diagram.diagram();
+        return diagram;
+    }
+
+    private static int shape(Diagram diagram, Kind kind, String name, String note) {
+        return diagram.shape(new Diagram.Shape(kind, name, note, OptionalInt.empty(), Mark.NONE));
     }
 }

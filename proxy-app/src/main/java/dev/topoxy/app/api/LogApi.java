@@ -3,48 +3,54 @@ package dev.topoxy.app.api;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.app.http.AccessControl;
 import dev.topoxy.app.http.AdminResponse;
-import dev.topoxy.app.http.BadRequestException;
-import dev.topoxy.app.http.NotFoundException;
+import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.app.json.Json;
+import dev.topoxy.app.json.Records;
+import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** API endpoints that show and change log levels while the proxy runs. */
 final class LogApi {
 
     private static final String BASE = "/api/v1/loggers";
+    private static final String LOGGER = BASE + "/{logger}";
     private static final Pattern CLASS = Pattern.compile("dev\\.topoxy\\.[A-Za-z0-9_.$]{1,200}");
     private static final List<Level> LEVELS = List.of(Level.ERROR, Level.WARN, Level.INFO, Level.DEBUG, Level.TRACE);
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private LogApi() {}
 
+    record Loggers(List<LoggerLevel> loggers) {}
+
+    record LoggerLevel(String logger, @Nullable String level, String effectiveLevel) {
+
+        static LoggerLevel of(Logger logger) {
+            return new LoggerLevel(
+                    logger.getName(),
+                    Objects.toString(logger.getLevel(), null),
+                    logger.getEffectiveLevel().toString());
+        }
+    }
+
     static List<Route> routes() {
         return List.of(
-                Route.get(BASE, AccessControl.Access.DATA, (request, arguments) -> all()),
-                Route.get(
-                        BASE + "/{logger}",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> AdminResponse.json(json(logger(arguments.get(0))))),
+                Route.get(BASE, request -> AdminResponse.json(all())),
+                Route.get(LOGGER, request -> AdminResponse.json(LoggerLevel.of(logger(request.argument("logger"))))),
                 Route.put(
-                        BASE + "/{logger}",
-                        AccessControl.Access.DATA,
-                        (request, arguments) -> set(logger(arguments.get(0)), request.body())));
+                        LOGGER,
+                        request -> AdminResponse.json(set(logger(request.argument("logger")), request.body()))));
     }
 
     private static LoggerContext context() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             return context;
         }
-        throw new NotFoundException("Log levels are not available, because this process does not use Logback.");
+        throw HttpException.notFound("Log levels are not available, because this process does not use Logback.");
     }
 
     /**
@@ -57,7 +63,7 @@ final class LogApi {
             return existing;
         }
         if (!isTopoxyClass(name)) {
-            throw new NotFoundException("There is no such logger. Use the name of a package or class, or ROOT.");
+            throw HttpException.notFound("There is no such logger. Use the name of a package or class, or ROOT.");
         }
         return context().getLogger(name);
     }
@@ -68,40 +74,30 @@ final class LogApi {
     }
 
     /** Returns the loggers whose level is set explicitly. */
-    private static AdminResponse all() {
-        return AdminResponse.json(Json.object()
-                .with(
-                        "loggers",
-                        context().getLoggerList().stream()
-                                .filter(logger -> logger.getLevel() != null)
-                                .map(LogApi::json)
-                                .toList()));
+    private static Loggers all() {
+        return new Loggers(context().getLoggerList().stream()
+                .filter(logger -> logger.getLevel() != null)
+                .map(LoggerLevel::of)
+                .toList());
     }
 
-    private static Json.Members json(Logger logger) {
-        return Json.object()
-                .with("logger", logger.getName())
-                .with("level", Optional.ofNullable(logger.getLevel()).map(Level::toString))
-                .with("effectiveLevel", logger.getEffectiveLevel().toString());
-    }
-
-    private static AdminResponse set(Logger logger, String body) {
+    private static LoggerLevel set(Logger logger, String body) {
         JsonNode level;
         try {
-            level = MAPPER.readTree(body).path("level");
-        } catch (JsonProcessingException e) {
-            throw new BadRequestException("The request body is not valid JSON.");
+            level = Records.parse(body).path("level");
+        } catch (IOException e) {
+            throw HttpException.badRequest("The request body is not valid JSON.");
         }
         boolean inherit = level.isNull() && !logger.getName().equals(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        logger.setLevel(
-                inherit
-                        ? null
-                        : LEVELS.stream()
-                                .filter(each -> each.toString().equals(level.asText()))
-                                .findFirst()
-                                .orElseThrow(
-                                        () -> new BadRequestException("The body must be {\"level\":\"…\"} with one of "
-                                                + LEVELS + ", or null to inherit it.")));
-        return AdminResponse.json(json(logger));
+        logger.setLevel(inherit ? null : level(level.asText()));
+        return LoggerLevel.of(logger);
+    }
+
+    private static Level level(String name) {
+        return LEVELS.stream()
+                .filter(level -> level.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> HttpException.badRequest(
+                        "The body must be {\"level\":\"…\"} with one of " + LEVELS + ", or null to inherit it."));
     }
 }

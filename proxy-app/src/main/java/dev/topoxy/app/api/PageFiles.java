@@ -2,11 +2,11 @@ package dev.topoxy.app.api;
 
 import dev.topoxy.app.http.AccessControl;
 import dev.topoxy.app.http.AdminResponse;
-import dev.topoxy.app.http.NotFoundException;
+import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ final class PageFiles {
             "json",
             AdminResponse.JSON,
             "svg",
-            AdminResponse.SVG);
+            "image/svg+xml");
 
     /** The style sheets in the order of the cascade. The page appears sooner if they are sent in one response. */
     private static final List<String> STYLES = List.of(
@@ -50,11 +50,11 @@ final class PageFiles {
      */
     static List<Route> routes(Runnable drawingExpected) {
         return List.of(
-                Route.get("/views/application.js", AccessControl.Access.PAGE, (request, arguments) -> {
+                Route.get("/views/application.js", AccessControl.Access.PAGE, request -> {
                     drawingExpected.run();
                     return response("views/application.js");
                 }),
-                Route.get("/styles.css", AccessControl.Access.PAGE, (request, arguments) -> styles()),
+                Route.get("/styles.css", AccessControl.Access.PAGE, request -> styles()),
                 file("/", "index.html"),
                 file("/app.js", "app.js"),
                 file("/favicon.svg", "favicon.svg"),
@@ -68,36 +68,38 @@ final class PageFiles {
     }
 
     private static Route file(String path, String name) {
-        return Route.get(path, AccessControl.Access.PAGE, (request, arguments) -> response(name));
+        return Route.get(path, AccessControl.Access.PAGE, request -> response(name));
     }
 
     private static Route folder(String folder) {
-        return Route.get("/" + folder + "/{file}", AccessControl.Access.PAGE, (request, arguments) -> {
-            String name = arguments.get(0);
+        return Route.get("/" + folder + "/{file}", AccessControl.Access.PAGE, request -> {
+            String name = request.argument("file");
             if (!NAME.matcher(name).matches()) {
-                throw new NotFoundException("The page has no such file.");
+                throw HttpException.notFound("The page has no such file.");
             }
             return response(folder + "/" + name);
         });
     }
 
     private static AdminResponse styles() {
-        return AdminResponse.ok("text/css; charset=utf-8", out -> STYLES.forEach(file -> out.append(read(file))));
+        return AdminResponse.ok("text/css; charset=utf-8", out -> {
+            for (String file : STYLES) {
+                copy(file, out);
+            }
+        });
     }
 
     private static AdminResponse response(String file) {
         String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));
-        return AdminResponse.ok(type, out -> out.append(read(file)));
+        return AdminResponse.ok(type, out -> copy(file, out));
     }
 
-    private static byte[] read(String file) {
+    private static void copy(String file, OutputStream out) throws IOException {
         try (InputStream in = PageFiles.class.getResourceAsStream(DIRECTORY + file)) {
             if (in == null) {
-                throw new NotFoundException("The page has no such file.");
+                throw HttpException.notFound("The page has no such file.");
             }
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            in.transferTo(out);
         }
     }
 }

@@ -1,12 +1,12 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.core.limit.HeapShareFullException;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.NotAvailableException;
 import dev.topoxy.filters.application.TopologySummary;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /** Reads the summaries of many groups. Counts descriptions that cannot be read instead of failing. */
 final class SummaryReader {
@@ -18,13 +18,36 @@ final class SummaryReader {
         this.cluster = cluster;
     }
 
-    /** Calls {@link GroupCatalog#withSummary}. Also returns empty if the description cannot be read. */
-    <T> Optional<T> read(String group, Function<TopologySummary, T> function) {
+    /** Returns the summary of a group, or empty if it has no description or that cannot be read. */
+    Optional<TopologySummary> read(String group) {
         try {
-            return cluster.withSummary(group, function);
-        } catch (NotAvailableException | HeapShareFullException e) {
+            return cluster.topology(group);
+        } catch (NotAvailableException e) {
             skipped++;
             return Optional.empty();
+        }
+    }
+
+    /**
+     * The names that a group uses.
+     *
+     * @param described false if only the topics that the group reads are known, from its partial topology
+     */
+    record Names(
+            String group,
+            boolean described,
+            List<String> reads,
+            List<String> writes,
+            List<String> internal,
+            List<String> stores) {}
+
+    /** Passes the names of each group with a known topology to a consumer, one group at a time. */
+    void forEach(Consumer<Names> consumer) {
+        for (String id : cluster.ids()) {
+            read(id).map(known -> new Names(id, true, known.reads(), known.writes(), known.internal(), known.stores()))
+                    .or(() -> cluster.partialTopology(id)
+                            .map(known -> new Names(id, false, known.sourceTopics(), List.of(), List.of(), List.of())))
+                    .ifPresent(consumer);
         }
     }
 
@@ -35,7 +58,7 @@ final class SummaryReader {
      */
     boolean matches(String group, String part) {
         return group.toLowerCase(Locale.ROOT).contains(part)
-                || read(group, summary -> summary.hasNameWith(part)).orElse(false);
+                || read(group).filter(summary -> summary.hasNameWith(part)).isPresent();
     }
 
     /** Returns the number of descriptions that could not be read. */

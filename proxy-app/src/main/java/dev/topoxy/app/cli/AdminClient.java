@@ -5,6 +5,9 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.topoxy.app.api.ClusterList;
+import dev.topoxy.app.json.Records;
 import dev.topoxy.core.address.HostPort;
 import java.io.IOException;
 import java.net.URI;
@@ -20,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 import javax.net.ssl.SSLException;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
@@ -90,9 +92,8 @@ final class AdminClient {
         if (cluster.isPresent()) {
             return cluster.get();
         }
-        List<String> names = StreamSupport.stream(
-                        json(get("clusters")).path("clusters").spliterator(), false)
-                .map(each -> each.path("cluster").asText())
+        List<String> names = get("clusters", ClusterList.class).clusters().stream()
+                .map(ClusterList.Item::cluster)
                 .toList();
         if (names.size() == 1) {
             return names.get(0);
@@ -106,6 +107,21 @@ final class AdminClient {
     /** Returns the body of a successful API response. */
     String get(String path) throws CommandException {
         return body(send("api/v1/" + path));
+    }
+
+    /** Returns a successful API response as a record. */
+    <T extends Record> T get(String path, Class<T> type) throws CommandException {
+        return read(json(get(path)), type);
+    }
+
+    /** Converts a response to a record. An older or newer proxy may lack or add fields. */
+    <T extends Record> T read(JsonNode response, Class<T> type) throws CommandException {
+        try {
+            return Records.read(response.isObject() ? response : JsonNodeFactory.instance.objectNode(), type);
+        } catch (IOException e) {
+            throw CommandException.failure(
+                    server + " returned a response that is not from Topoxy's API: check --admin");
+        }
     }
 
     /** Returns the first page of a paginated list, with the items of all other pages added to {@code field}. */

@@ -1,6 +1,8 @@
 package dev.topoxy.app.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.api.ClusterList;
+import dev.topoxy.app.api.GroupHistory;
+import dev.topoxy.app.api.GroupState;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.topology.file.TopologyFile;
@@ -32,14 +34,14 @@ record Baseline(TopologyFile running, List<TopologyFile> earlier, Optional<Topol
             requireAllGroups(client, cluster);
             return Optional.empty();
         }
-        JsonNode known = AdminClient.json(response.get());
-        if (!known.path("state").asText().equals("stored")) {
+        GroupState known = client.read(AdminClient.json(response.get()), GroupState.class);
+        if (!known.state().equals("stored")) {
             throw CommandException.failure("the running topology of group " + LogText.quoted(group) + " is unknown: "
-                    + LogText.escape(known.path("reason").asText()));
+                    + LogText.escape(known.reason()));
         }
         TopologyFile running = topology(client.get(path + "/topology"));
         int versions =
-                AdminClient.json(client.get(path + "/history")).path("versions").size();
+                client.get(path + "/history", GroupHistory.class).versions().size();
         List<TopologyFile> earlier = new ArrayList<>();
         for (int number = 1; number < versions; number++) {
             // The first release does not know versions by their numbers, and has no rollbacks.
@@ -48,9 +50,8 @@ record Baseline(TopologyFile running, List<TopologyFile> earlier, Optional<Topol
                 earlier.add(topology(version.get()));
             }
         }
-        String setting = known.path("topologyChanges").asText();
         Optional<TopologyChanges> allowed = Arrays.stream(TopologyChanges.values())
-                .filter(each -> word(each).equals(setting))
+                .filter(each -> word(each).equals(known.topologyChanges()))
                 .findFirst();
         return Optional.of(new Baseline(running, earlier, allowed));
     }
@@ -70,9 +71,9 @@ record Baseline(TopologyFile running, List<TopologyFile> earlier, Optional<Topol
 
     /** Fails if there is no such cluster, or if the proxy does not know all its groups yet. */
     private static void requireAllGroups(AdminClient client, String cluster) throws CommandException {
-        for (JsonNode known : AdminClient.json(client.get("clusters")).path("clusters")) {
-            if (known.path("cluster").asText().equals(cluster)) {
-                if (known.path("loaded").asBoolean()) {
+        for (ClusterList.Item known : client.get("clusters", ClusterList.class).clusters()) {
+            if (known.cluster().equals(cluster)) {
+                if (known.loaded()) {
                     return;
                 }
                 throw CommandException.failure("the proxy is still reading its store: try again in a moment");

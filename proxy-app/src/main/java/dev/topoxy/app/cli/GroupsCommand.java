@@ -1,11 +1,11 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.api.GroupList;
+import dev.topoxy.app.api.GroupState;
 import dev.topoxy.core.log.LogText;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
@@ -44,17 +44,18 @@ final class GroupsCommand extends Command {
         AdminClient client = new AdminClient(options, environment);
         String path = "clusters/" + AdminClient.encode(client.cluster()) + "/groups";
         JsonNode list = client.getAllPages(path, "groups");
-        return json ? AdminClient.text(list) : table(list.path("groups"));
+        return json ? AdminClient.text(list) : table(client.read(list, GroupList.class));
     }
 
     /** Returns one line per group. Names are escaped, because clients choose them. */
-    private static String table(JsonNode groups) {
-        return groups.isEmpty()
-                ? "No Streams groups yet.\n"
-                : StreamSupport.stream(groups.spliterator(), false)
-                        .map(group -> LogText.quoted(group.path("group").asText()) + "  "
-                                + group.path("state").asText() + "  "
-                                + LogText.escape(group.path("reason").asText()) + "\n")
-                        .collect(Collectors.joining());
+    private static String table(GroupList list) {
+        StringBuilder table = new StringBuilder(list.groups().isEmpty() ? "No Streams groups yet.\n" : "");
+        for (GroupState group : list.groups()) {
+            table.append(LogText.quoted(group.group()) + "  " + group.state() + "  " + LogText.escape(group.reason())
+                    + "\n");
+        }
+        list.shortages()
+                .forEach(shortage -> table.append(LogText.escape(shortage)).append('\n'));
+        return table.toString();
     }
 }

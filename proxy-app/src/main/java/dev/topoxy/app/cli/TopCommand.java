@@ -1,6 +1,7 @@
 package dev.topoxy.app.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.api.ApplicationDetails;
+import dev.topoxy.app.api.ApplicationList;
 import dev.topoxy.app.cli.Terminal.Size;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,11 +48,11 @@ final class TopCommand extends Command {
     String run(CommandLine options, Map<String, String> environment) throws CommandException {
         boolean json = choice(options, "format").equals("json");
         AdminClient client = new AdminClient(options, environment);
-        View view = new View(client, "clusters/" + AdminClient.encode(client.cluster()) + "/applications");
-        view.refresh();
+        String path = "clusters/" + AdminClient.encode(client.cluster()) + "/applications";
         if (json) {
-            return AdminClient.text(view.list);
+            return AdminClient.text(client.getAllPages(path, "applications"));
         }
+        View view = new View(client, path);
         Optional<Terminal> terminal = options.hasOption("once") ? Optional.empty() : Terminal.open();
         if (terminal.isEmpty()) {
             return String.join("\n", TopScreen.applications(view.list, Integer.MAX_VALUE)) + "\n";
@@ -68,41 +69,44 @@ final class TopCommand extends Command {
     static final class View {
         private final AdminClient client;
         private final String path;
-        private JsonNode list = AdminClient.json("{}");
-        private Optional<JsonNode> details = Optional.empty();
+        private ApplicationList list;
+        private boolean opened;
+        private Optional<ApplicationDetails> details = Optional.empty();
         private String selected = "";
         private String problem = "";
         private long refreshedNanos;
 
-        View(AdminClient client, String path) {
+        View(AdminClient client, String path) throws CommandException {
             this.client = client;
             this.path = path;
+            this.list = fetchList();
+        }
+
+        private ApplicationList fetchList() throws CommandException {
+            refreshedNanos = System.nanoTime();
+            return client.read(client.getAllPages(path, "applications"), ApplicationList.class);
         }
 
         void refresh() throws CommandException {
-            refreshedNanos = System.nanoTime();
-            list = client.getAllPages(path, "applications");
-            if (details.isPresent()) {
-                details = Optional.of(AdminClient.json(client.get(path + "/" + AdminClient.encode(selected))));
+            list = fetchList();
+            if (opened) {
+                details = Optional.of(client.get(path + "/" + AdminClient.encode(selected), ApplicationDetails.class));
             }
+        }
+
+        private List<String> names() {
+            return list.applications().stream()
+                    .map(item -> item.summary().application())
+                    .toList();
         }
 
         private int index() {
-            JsonNode applications = list.path("applications");
-            for (int i = 0; i < applications.size(); i++) {
-                if (applications.path(i).path("application").asText().equals(selected)) {
-                    return i;
-                }
-            }
-            return 0;
+            return Math.max(0, names().indexOf(selected));
         }
 
         private void select(int index) {
-            int last = list.path("applications").size() - 1;
-            selected = list.path("applications")
-                    .path(Math.max(0, Math.min(index, last)))
-                    .path("application")
-                    .asText();
+            List<String> names = names();
+            selected = names.isEmpty() ? "" : names.get(Math.max(0, Math.min(index, names.size() - 1)));
         }
 
         void show(Terminal terminal) throws IOException {
@@ -112,7 +116,7 @@ final class TopCommand extends Command {
                 draw(terminal);
                 key = terminal.read();
                 press(key);
-                boolean changed = key != Terminal.Key.NONE && details.isPresent();
+                boolean changed = key != Terminal.Key.NONE && opened;
                 if (changed || System.nanoTime() - refreshedNanos > REFRESH_NANOS) {
                     tryRefresh();
                 }
@@ -124,7 +128,10 @@ final class TopCommand extends Command {
                 case UP -> select(index() - 1);
                 case DOWN -> select(index() + 1);
                 case ENTER -> open();
-                case BACK -> details = Optional.empty();
+                case BACK -> {
+                    opened = false;
+                    details = Optional.empty();
+                }
                 default -> {}
             }
         }
@@ -132,9 +139,7 @@ final class TopCommand extends Command {
         /** Shows the details of the highlighted application, which may have changed with the list. */
         private void open() {
             select(index());
-            if (!selected.isEmpty()) {
-                details = Optional.of(AdminClient.json("{}"));
-            }
+            opened = !selected.isEmpty();
         }
 
         private void tryRefresh() {

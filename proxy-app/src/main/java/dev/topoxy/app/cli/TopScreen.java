@@ -1,13 +1,18 @@
 package dev.topoxy.app.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.api.ApplicationDetails;
+import dev.topoxy.app.api.ApplicationList;
+import dev.topoxy.app.api.ApplicationSummary;
+import dev.topoxy.app.api.ApplicationSummary.Finding;
+import dev.topoxy.app.api.ApplicationSummary.TaskCount;
+import dev.topoxy.app.api.MemberState;
 import dev.topoxy.filters.application.HumanReadable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Writes responses of the API as lines of text for {@code topoxy top}. Names of clients are made printable. */
 final class TopScreen {
@@ -21,38 +26,39 @@ final class TopScreen {
     private static final int RESERVED_WIDTH = 60;
 
     private static final String ROW = "%s %s %7s %7s %7s  %s";
+    private static final String MEMBER_ROW = "  %s %6s %5s  %s";
     private static final int MAX_REBALANCES = 5;
 
     private TopScreen() {}
 
     /** Returns a header and one line for each application. */
-    static List<String> applications(JsonNode list, int width) {
-        List<String> lines = new ArrayList<>();
+    static List<String> applications(ApplicationList list, int width) {
+        List<ApplicationSummary> applications =
+                list.applications().stream().map(ApplicationList.Item::summary).toList();
         String counts = Stream.of("critical", "warning", "restoring", "unknown")
-                .filter(status -> list.path("counts").path(status).asInt() > 0)
-                .map(status -> ", " + list.path("counts").path(status).asInt() + " " + status)
+                .filter(status -> list.counts().getOrDefault(status, 0) > 0)
+                .map(status -> ", " + list.counts().get(status) + " " + status)
                 .collect(Collectors.joining());
-        int total = list.path("total").asInt();
-        int nameWidth = nameWidth(list.path("applications"), "application", width);
-        lines.add(list.path("cluster").asText() + ": " + total + " application" + (total == 1 ? "" : "s") + counts);
-        lines.add("");
+        int nameWidth = nameWidth(applications.stream().map(ApplicationSummary::application), width);
+        List<String> lines = new ArrayList<>();
+        lines.add(list.cluster() + ": " + list.total() + " application" + (list.total() == 1 ? "" : "s") + counts);
+        lines.add(list.shortages().isEmpty() ? "" : "Numbers may be incomplete. " + String.join(" ", list.shortages()));
         lines.add(ROW.formatted(" ", column("APPLICATION", nameWidth), "IN/S", "BEHIND", "TASKS", "PROBLEM"));
-        list.path("applications").forEach(application -> lines.add(row(application, nameWidth)));
+        applications.forEach(application -> lines.add(row(application, nameWidth)));
         return fitted(lines, width);
     }
 
-    private static String row(JsonNode application, int nameWidth) {
-        JsonNode problems = application.path("problems");
+    private static String row(ApplicationSummary application, int nameWidth) {
+        List<Finding> problems = application.problems();
         String title = problems.isEmpty()
-                ? application.path("noMetrics").asText()
-                : problems.path(0).path("title").asText()
-                        + (problems.size() > 1 ? " (+" + (problems.size() - 1) + ")" : "");
+                ? Objects.toString(application.noMetrics(), "")
+                : problems.get(0).title() + (problems.size() > 1 ? " (+" + (problems.size() - 1) + ")" : "");
         return ROW.formatted(
-                mark(application.path("status").asText()),
-                column(application.path("application").asText(), nameWidth),
-                count(application.path("recordsInPerSecond")),
-                count(application.path("lag")),
-                tasks(application),
+                mark(application.status()),
+                column(application.application(), nameWidth),
+                count(application.recordsInPerSecond()),
+                count(application.lag()),
+                tasks(application.tasks()),
                 title);
     }
 
@@ -66,11 +72,8 @@ final class TopScreen {
         };
     }
 
-    private static int nameWidth(JsonNode rows, String field, int lineWidth) {
-        int longest = StreamSupport.stream(rows.spliterator(), false)
-                .mapToInt(row -> row.path(field).asText().length())
-                .max()
-                .orElse(0);
+    private static int nameWidth(Stream<String> names, int lineWidth) {
+        int longest = names.mapToInt(String::length).max().orElse(0);
         return Math.max(MIN_NAME_WIDTH, Math.min(longest, lineWidth - RESERVED_WIDTH));
     }
 
@@ -82,68 +85,54 @@ final class TopScreen {
                 : printable.substring(0, printable.offsetByCodePoints(0, width - 1)) + "~";
     }
 
-    private static String count(JsonNode number) {
-        return number.isNumber() ? HumanReadable.count(number.asDouble()) : "-";
+    private static String count(@Nullable Number number) {
+        return number == null ? "-" : HumanReadable.count(number.doubleValue());
     }
 
-    private static String tasks(JsonNode application) {
-        JsonNode tasks = application.path("tasks");
-        return tasks.isMissingNode()
-                ? "-"
-                : tasks.path("running").asInt() + "/" + tasks.path("total").asInt();
+    private static String tasks(@Nullable TaskCount tasks) {
+        return tasks == null ? "-" : tasks.running() + "/" + tasks.total();
     }
 
     /** Returns the problems, members and last rebalances of one application. */
-    static List<String> details(JsonNode application, int width) {
+    static List<String> details(ApplicationDetails details, int width) {
+        ApplicationSummary application = details.summary();
         List<String> lines = new ArrayList<>();
-        lines.add(application.path("application").asText() + ": "
-                + application.path("status").asText());
-        lines.add("in " + count(application.path("recordsInPerSecond")) + "/s, out "
-                + count(application.path("recordsOutPerSecond")) + "/s, behind "
-                + count(application.path("lag")) + ", tasks " + tasks(application));
-        for (JsonNode problem : application.path("problems")) {
+        lines.add(application.application() + ": " + application.status());
+        lines.add(
+                "in " + count(application.recordsInPerSecond()) + "/s, out " + count(application.recordsOutPerSecond())
+                        + "/s, behind " + count(application.lag()) + ", tasks " + tasks(application.tasks()));
+        for (Finding problem : application.problems()) {
             lines.add("");
-            lines.add(mark(problem.path("severity").asText()) + " "
-                    + problem.path("title").asText());
-            String affected = texts(problem.path("affects"), ", ");
-            lines.addAll(wrapped(
-                    problem.path("text").asText() + (affected.isEmpty() ? "" : " Delays " + affected + "."), width));
+            lines.add(mark(problem.severity()) + " " + problem.title());
+            String affected = String.join(", ", problem.affects());
+            lines.addAll(wrapped(problem.text() + (affected.isEmpty() ? "" : " Delays " + affected + "."), width));
         }
-        if (application.has("noMetrics")) {
-            lines.add("");
-            lines.addAll(wrapped(application.path("noMetrics").asText(), width));
-        }
+        Stream.concat(Stream.ofNullable(application.noMetrics()), details.shortages().stream())
+                .filter(note -> !note.isEmpty())
+                .distinct()
+                .forEach(note -> {
+                    lines.add("");
+                    lines.addAll(wrapped(note, width));
+                });
         lines.add("");
-        int nameWidth = nameWidth(application.path("members"), "instance", width);
-        lines.add("  %s %6s %5s  %s".formatted(column("INSTANCE", nameWidth), "THREAD", "BUSY", "ACTIVE TASKS"));
-        for (JsonNode member : application.path("members")) {
-            JsonNode busy = member.path("busy");
-            lines.add("  %s %6s %5s  %s"
-                    .formatted(
-                            column(member.path("instance").asText(), nameWidth),
-                            member.path("thread").asText("-"),
-                            busy.isNumber() ? Math.round(100 * busy.asDouble()) + " %" : "-",
-                            texts(member.path("active"), " ")));
+        int nameWidth = nameWidth(details.members().stream().map(MemberState::instance), width);
+        lines.add(MEMBER_ROW.formatted(column("INSTANCE", nameWidth), "THREAD", "BUSY", "ACTIVE TASKS"));
+        for (MemberState member : details.members()) {
+            Double busy = member.busy();
+            lines.add(MEMBER_ROW.formatted(
+                    column(member.instance(), nameWidth),
+                    Objects.toString(member.thread(), "-"),
+                    busy == null ? "-" : Math.round(100 * busy) + " %",
+                    String.join(" ", member.active())));
         }
-        if (!application.path("rebalances").isEmpty()) {
+        if (!details.rebalances().isEmpty()) {
             lines.add("");
-            StreamSupport.stream(application.path("rebalances").spliterator(), false)
-                    .limit(MAX_REBALANCES)
-                    .map(rebalance -> String.format(
-                            Locale.ROOT,
-                            "  %.19sZ  %s %d tasks moved.",
-                            rebalance.path("time").asText(),
-                            rebalance.path("text").asText(),
-                            rebalance.path("tasksMoved").asInt()))
-                    .forEach(lines::add);
         }
+        details.rebalances().stream()
+                .limit(MAX_REBALANCES)
+                .map(each -> "  %.19sZ  %s %s tasks moved.".formatted(each.time(), each.text(), each.tasksMoved()))
+                .forEach(lines::add);
         return fitted(lines, width);
-    }
-
-    private static String texts(JsonNode array, String separator) {
-        return StreamSupport.stream(array.spliterator(), false)
-                .map(JsonNode::asText)
-                .collect(Collectors.joining(separator));
     }
 
     /** Returns an indented text in lines of at most the given width, unless a word is longer. */

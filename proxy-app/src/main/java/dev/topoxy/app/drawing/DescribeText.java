@@ -1,7 +1,7 @@
 package dev.topoxy.app.drawing;
 
-import dev.topoxy.app.text.TextOutput;
 import dev.topoxy.core.log.LogText;
+import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,13 +23,13 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  */
 public final class DescribeText {
 
-    private final TextOutput out;
+    private final PrintWriter out;
 
-    private DescribeText(TextOutput out) {
+    private DescribeText(PrintWriter out) {
         this.out = out;
     }
 
-    public static void write(StreamsGroupTopologyDescription description, TextOutput out) {
+    public static void write(StreamsGroupTopologyDescription description, PrintWriter out) {
         new DescribeText(out).write(description);
     }
 

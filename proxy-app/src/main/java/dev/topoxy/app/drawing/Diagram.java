@@ -9,11 +9,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A diagram of shapes and lines between them. Some shapes are inside frames. Names may contain any text. */
 public final class Diagram {
@@ -47,7 +48,13 @@ public final class Diagram {
         NONE,
         ADDED,
         REMOVED,
-        CHANGED
+        CHANGED;
+
+        /** Returns this mark as the API shows it. */
+        @Nullable
+        Mark orNull() {
+            return this == NONE ? null : this;
+        }
     }
 
     /**
@@ -69,33 +76,18 @@ public final class Diagram {
     /** A line between two shapes, which are identified by their numbers. */
     public record Line(int from, int to, Mark mark) {}
 
-    /** Estimated heap sizes of a shape and of a line in this class. */
-    private static final int SHAPE_BYTES = 200;
-
-    private static final int LINE_BYTES = 150;
-
-    private final LongConsumer memory;
     private final List<Frame> frames = new ArrayList<>();
     private final List<Shape> shapes = new ArrayList<>();
-    private final Map<Line, Integer> lines = new HashMap<>();
-    private final List<Line> inOrder = new ArrayList<>();
+
+    /** The lines by their ends, in the order in which they were added. */
+    private final Map<List<Integer>, Line> lines = new LinkedHashMap<>();
 
     private record Key(Kind kind, String name, OptionalInt frame) {}
 
     private final Map<Key, Integer> numbers = new HashMap<>();
 
-    /**
-     * Creates an empty diagram.
-     *
-     * @param memory receives a number of bytes before they are allocated; may throw to stop the drawing
-     */
-    public Diagram(LongConsumer memory) {
-        this.memory = memory;
-    }
-
     /** Adds a frame and returns its number. */
     public int frame(Frame frame) {
-        memory.accept(SHAPE_BYTES);
         frames.add(frame);
         return frames.size() - 1;
     }
@@ -107,7 +99,6 @@ public final class Diagram {
     public int shape(Shape shape) {
         Key key = new Key(shape.kind, shape.name, shape.frame);
         return Objects.requireNonNull(numbers.computeIfAbsent(key, first -> {
-            memory.accept(SHAPE_BYTES + shape.name.length());
             shapes.add(shape);
             return shapes.size() - 1;
         }));
@@ -115,11 +106,7 @@ public final class Diagram {
 
     /** Adds a line, unless there is already one between these shapes in the same direction. */
     public void line(int from, int to, Mark mark) {
-        Line line = new Line(from, to, mark);
-        if (lines.putIfAbsent(new Line(from, to, Mark.NONE), inOrder.size()) == null) {
-            memory.accept(LINE_BYTES);
-            inOrder.add(line);
-        }
+        lines.putIfAbsent(List.of(from, to), new Line(from, to, mark));
     }
 
     public List<Frame> frames() {
@@ -131,7 +118,7 @@ public final class Diagram {
     }
 
     public List<Line> lines() {
-        return List.copyOf(inOrder);
+        return List.copyOf(lines.values());
     }
 
     /** Returns a string that identifies the content. Equal diagrams have the same digest. */
@@ -152,7 +139,7 @@ public final class Diagram {
                 write(out, shape.name);
                 write(out, shape.note);
             }
-            for (Line line : inOrder) {
+            for (Line line : lines.values()) {
                 out.writeInt(line.from);
                 out.writeInt(line.to);
                 write(out, line.mark.name());

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
@@ -46,18 +45,12 @@ public final class DiffDiagram {
     private DiffDiagram() {}
 
     public static Diagram of(
-            TopologyDiff diff,
-            StreamsGroupTopologyDescription older,
-            StreamsGroupTopologyDescription newer,
-            LongConsumer memory) {
-        return new DiffDiagram().make(diff, older, newer, memory);
+            TopologyDiff diff, StreamsGroupTopologyDescription older, StreamsGroupTopologyDescription newer) {
+        return new DiffDiagram().make(diff, older, newer);
     }
 
     private Diagram make(
-            TopologyDiff diff,
-            StreamsGroupTopologyDescription older,
-            StreamsGroupTopologyDescription newer,
-            LongConsumer memory) {
+            TopologyDiff diff, StreamsGroupTopologyDescription older, StreamsGroupTopologyDescription newer) {
         markStores(diff);
         markTopics(older, newer);
         older.subtopologies().forEach(subtopology -> before.putIfAbsent(subtopology.id(), subtopology));
@@ -77,7 +70,7 @@ public final class DiffDiagram {
             }
         }
         List<GlobalStore> globalStores = globalStores(diff.globalNodes(), older, newer);
-        return TopologyDiagram.of(new StreamsGroupTopologyDescription(union, globalStores), marks(), memory);
+        return TopologyDiagram.of(new StreamsGroupTopologyDescription(union, globalStores), marks());
     }
 
     /** Returns the global stores of the newer description, followed by the removed ones. Marks their nodes. */

@@ -2,20 +2,20 @@ package dev.topoxy.app.drawing;
 
 import dev.topoxy.app.drawing.Diagram.Kind;
 import dev.topoxy.app.drawing.Diagram.Shape;
-import dev.topoxy.app.text.TextOutput;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.OptionalInt;
 
 /** Writes a diagram in the DOT language of Graphviz. */
 public final class Dot {
 
-    private final TextOutput out;
+    private final PrintWriter out;
 
-    private Dot(TextOutput out) {
+    private Dot(PrintWriter out) {
         this.out = out;
     }
 
-    public static void write(Diagram diagram, String title, TextOutput out) {
+    public static void write(Diagram diagram, String title, PrintWriter out) {
         new Dot(out).write(diagram, title);
     }
 
@@ -24,7 +24,7 @@ public final class Dot {
         out.append("  node [fontname=\"monospace\", fontsize=10];\n");
         List<Shape> shapes = diagram.shapes();
         for (int frame = 0; frame < diagram.frames().size(); frame++) {
-            out.append("  subgraph cluster_").append(frame).append(" {\n    label=");
+            out.append("  subgraph cluster_" + frame + " {\n    label=");
             out.append(quoted(diagram.frames().get(frame).title())).append(";\n");
             shapes(shapes, OptionalInt.of(frame), "    ");
             out.append("  }\n");

@@ -1,20 +1,29 @@
 package dev.topoxy.app.drawing;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.drawing.Diagram.Mark;
+import dev.topoxy.filters.application.NotAvailableException;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** A diagram that has been laid out for the web page. Labels are shortened names that contain only printable text. */
+/**
+ * A diagram that has been laid out for the web page, as the API returns it. Labels are shortened names that contain only
+ * printable text.
+ */
 public record Drawing(int width, int height, List<Frame> frames, List<Shape> shapes, List<Edge> edges) {
 
     /**
      * A subtopology or a global store.
      *
      * @param id id of the subtopology
+     * @param kind {@code subtopology} or {@code global}
      */
-    public record Frame(String id, String label, boolean global, Area area) {}
+    public record Frame(
+            String id,
+            String label,
+            String kind,
+            @JsonUnwrapped Area area) {}
 
     /** The type of a shape. */
     public enum Kind {
@@ -39,82 +48,80 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * A shape.
      *
      * @param frame id of the frame that contains the shape
-     * @param name complete name; empty for steps
+     * @param name complete name; null for steps
      * @param role role of a topic
      */
     public record Shape(
             String id,
             Kind kind,
-            Optional<String> frame,
-            String name,
-            String label,
-            Optional<Role> role,
-            List<Step> steps,
-            Mark mark,
-            Area area) {
-
-        public Shape {
-            steps = List.copyOf(steps);
-        }
-    }
+            @Nullable String frame,
+            @Nullable String name,
+            @Nullable String label,
+            @Nullable Role role,
+            @Nullable List<Step> steps,
+            @Nullable Mark change,
+            @JsonUnwrapped Area area) {}
 
     /**
      * A source, processor or sink.
      *
-     * @param name complete name
+     * @param id complete name
      * @param icon name of the icon that shows what the step does
      * @param generated whether Kafka Streams generated the name
      */
-    public record Step(String name, String label, String icon, boolean generated, Mark mark) {}
+    public record Step(
+            String id,
+            String label,
+            String icon,
+            boolean generated,
+            @Nullable Mark change) {}
 
     /**
      * A connection of two shapes.
      *
      * @param from id of the first shape
-     * @param store whether the second shape is a store that the first one uses
+     * @param kind {@code store} if the second shape is a store that the first one uses, otherwise {@code record}
      * @param fromStep name of the step that the edge starts from
      * @param topic name of the topic at one of the ends
      */
     public record Edge(
+            String id,
+            String kind,
             String from,
             String to,
-            boolean store,
-            Optional<String> fromStep,
-            Optional<String> toStep,
-            Optional<String> topic,
+            @Nullable String fromStep,
+            @Nullable String toStep,
+            @Nullable String topic,
             List<Point> points,
-            Mark mark) {
-
-        public Edge {
-            points = List.copyOf(points);
-        }
-    }
-
-    public Drawing {
-        frames = List.copyOf(frames);
-        shapes = List.copyOf(shapes);
-        edges = List.copyOf(edges);
-    }
+            @Nullable Mark change) {}
 
     /**
      * Lays out a diagram. This may take seconds.
      *
      * @param applicationId id of the drawn application, which internal topics have as a prefix; empty for diagrams of
      *     several applications
-     * @param memory receives a number of bytes before they are allocated; may throw to stop the layout
-     * @param layoutMemory receives the total number of bytes that ELK needs for its next step; may throw to stop it
+     * @param maxNodes limit for the nodes that ELK works with at once; a long edge has one in each layer that it crosses
+     * @throws NotAvailableException if the diagram is too large
      */
-    public static Drawing of(Diagram diagram, String applicationId, LongConsumer memory, LongConsumer layoutMemory) {
-        return new DrawingBuilder(diagram, applicationId, memory).build(layoutMemory);
+    public static Drawing of(Diagram diagram, String applicationId, int maxNodes) {
+        requireAtMost(
+                2L * maxNodes, (long) diagram.shapes().size() + diagram.lines().size());
+        return new DrawingBuilder(diagram, applicationId).build(maxNodes);
+    }
+
+    /** Stops a layout that has too many nodes. Public, because ELK's side has another class loader. */
+    public static void requireAtMost(long maxNodes, long nodes) {
+        if (nodes > maxNodes) {
+            throw new NotAvailableException("The drawing needs more memory than it may use. Raise -Xmx.", false);
+        }
     }
 
     /** Lays out a small diagram, so that Java loads the classes for it. The next layout is then a second faster. */
     public static void prepare() {
-        LongConsumer unlimited = bytes -> {};
         // Starts with ELK. If a drawing is requested meanwhile, its thread loads the other classes in parallel.
         Graph.Box box = new Graph.Box(0, 1, 1, false);
-        GraphLayout.of(new Graph(1, List.of(box), List.of()), unlimited);
-        Diagram diagram = new Diagram(unlimited);
+        GraphLayout.of(new Graph(1, List.of(box), List.of()), Integer.MAX_VALUE);
+        Diagram diagram = new Diagram();
         int topic = diagram.shape(shape(Diagram.Kind.REPARTITION_TOPIC, OptionalInt.empty()));
         for (String id : List.of("0", "1")) {
             OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame(id, id, false)));
@@ -127,7 +134,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
             diagram.line(processor, sink, Mark.NONE);
             diagram.line(sink, topic, Mark.NONE);
         }
-        of(diagram, "", unlimited, unlimited);
+        of(diagram, "", Integer.MAX_VALUE);
     }
 
     private static Diagram.Shape shape(Diagram.Kind kind, OptionalInt frame) {

@@ -1,7 +1,6 @@
 package dev.topoxy.app.drawing;
 
 import dev.topoxy.app.drawing.Diagram.Line;
-import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Kind;
@@ -16,9 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a diagram to a drawing: combines its shapes into {@link Element}s, lets a {@link Placement} position them,
@@ -26,21 +25,15 @@ import java.util.function.LongConsumer;
  */
 final class DrawingBuilder {
 
-    /** Heap sizes of a shape and a line during the conversion. */
-    private static final int SHAPE_BYTES = 700;
-
-    private static final int LINE_BYTES = 400;
-
     private final List<Diagram.Frame> frames;
     private final List<Element> elements = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Map<Element, String> ids = new HashMap<>();
 
-    DrawingBuilder(Diagram diagram, String applicationId, LongConsumer memory) {
+    DrawingBuilder(Diagram diagram, String applicationId) {
         this.frames = diagram.frames();
         List<Diagram.Shape> shapes = diagram.shapes();
         List<Line> lines = diagram.lines();
-        memory.accept((long) SHAPE_BYTES * shapes.size() + (long) LINE_BYTES * lines.size());
         Row[] rows = addElements(shapes, lines, applicationId);
         for (Line line : lines) {
             Row start = rows[line.from()];
@@ -90,53 +83,58 @@ final class DrawingBuilder {
         }
     }
 
-    Drawing build(LongConsumer layoutMemory) {
-        Placement placement = new Placement(frames.size(), elements, connections, layoutMemory);
+    Drawing build(int maxNodes) {
+        Placement placement = new Placement(frames.size(), elements, connections, maxNodes);
         Layout layout = placement.layout();
         return new Drawing(
                 layout.width(),
                 layout.height(),
                 frames(layout.frames()),
                 elements.stream().map(element -> shape(element, placement)).toList(),
-                connections.stream().map(each -> edge(each, placement)).toList());
+                IntStream.range(0, connections.size())
+                        .mapToObj(i -> edge(i, placement))
+                        .toList());
     }
 
     private List<Frame> frames(List<Area> areas) {
         List<Frame> drawn = new ArrayList<>();
         for (int i = 0; i < frames.size(); i++) {
             Diagram.Frame frame = frames.get(i);
-            drawn.add(new Frame(frame.id(), Label.shorten(frame.title()), frame.global(), areas.get(i)));
+            drawn.add(new Frame(
+                    frame.id(), Label.shorten(frame.title()), frame.global() ? "global" : "subtopology", areas.get(i)));
         }
         return drawn;
     }
 
     private Shape shape(Element element, Placement placement) {
         Kind kind = kind(element);
+        boolean steps = kind == Kind.STEPS;
         int frame = placement.frame(element);
         return new Shape(
                 id(element),
                 kind,
-                frame == Graph.NO_FRAME
-                        ? Optional.empty()
-                        : Optional.of(frames.get(frame).id()),
-                kind == Kind.STEPS ? "" : element.first().name(),
-                element.label(),
+                frame == Graph.NO_FRAME ? null : frames.get(frame).id(),
+                steps ? null : element.first().name(),
+                steps ? null : element.label(),
                 role(element),
-                steps(element),
-                kind == Kind.STEPS ? Mark.NONE : element.first().mark(),
+                steps ? steps(element) : null,
+                steps ? null : element.first().mark().orNull(),
                 placement.area(element));
     }
 
-    private Edge edge(Connection connection, Placement placement) {
+    private Edge edge(int number, Placement placement) {
+        Connection connection = connections.get(number);
+        Element end = connection.from().isTopic() ? connection.from() : connection.to();
         return new Edge(
+                "e" + number,
+                connection.to().isStore() ? "store" : "record",
                 id(connection.from()),
                 id(connection.to()),
-                connection.to().isStore(),
                 stepName(connection.start()),
                 stepName(connection.end()),
-                topicName(connection),
+                end.isTopic() ? end.first().name() : null,
                 placement.route(connection),
-                connection.mark());
+                connection.mark().orNull());
     }
 
     private String id(Element element) {
@@ -152,11 +150,11 @@ final class DrawingBuilder {
         };
     }
 
-    private static Optional<Role> role(Element element) {
+    private static @Nullable Role role(Element element) {
         return switch (element.first().kind()) {
-            case TOPIC -> Optional.of(element.outgoing().isEmpty() ? Role.OUTPUT : Role.INPUT);
-            case REPARTITION_TOPIC -> Optional.of(Role.INTERNAL);
-            default -> Optional.empty();
+            case TOPIC -> element.outgoing().isEmpty() ? Role.OUTPUT : Role.INPUT;
+            case REPARTITION_TOPIC -> Role.INTERNAL;
+            default -> null;
         };
     }
 
@@ -166,12 +164,7 @@ final class DrawingBuilder {
                 : List.of();
     }
 
-    private static Optional<String> stepName(Row row) {
-        return row.shape().kind().isStep() ? Optional.of(row.shape().name()) : Optional.empty();
-    }
-
-    private static Optional<String> topicName(Connection connection) {
-        Element end = connection.from().isTopic() ? connection.from() : connection.to();
-        return end.isTopic() ? Optional.of(end.first().name()) : Optional.empty();
+    private static @Nullable String stepName(Row row) {
+        return row.shape().kind().isStep() ? row.shape().name() : null;
     }
 }

@@ -4,13 +4,13 @@ import dev.topoxy.app.drawing.Graph.Box;
 import dev.topoxy.app.drawing.Graph.Link;
 import dev.topoxy.app.drawing.Graph.Port;
 import dev.topoxy.app.drawing.Graph.Text;
+import dev.topoxy.filters.application.NotAvailableException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
-import java.util.function.LongConsumer;
 import org.eclipse.elk.alg.layered.ElkLayered;
 import org.eclipse.elk.alg.layered.graph.LEdge;
 import org.eclipse.elk.alg.layered.graph.LGraph;
@@ -44,15 +44,15 @@ import org.eclipse.elk.graph.util.ElkGraphUtil;
  * Lays out a connected graph with Eclipse ELK, from top to bottom and with right-angled links. Only
  * {@link ElkLoader} loads this class.
  */
-public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> {
+public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
+
+    private static final String TOO_LARGE =
+            "The topology is too large to be drawn. Use the text, Mermaid or DOT format instead.";
 
     private static final int MAX_SECONDS = 20;
     private static final int FRAME_WIDTH = 250;
     private static final int FRAME_HEIGHT = 60;
     private static final ElkPadding FRAME_PADDING = new ElkPadding(38, 16, 16, 16);
-
-    /** Measured heap for each of ELK's nodes, with its ports and edges. */
-    private static final int BYTES_PER_NODE = 3_500;
 
     /** Space for a text like "11.8 k/s". */
     private static final int TEXT_WIDTH = 56;
@@ -76,19 +76,19 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
     private static final class Limits extends NullElkProgressMonitor {
         private final long start = System.nanoTime();
         private final LGraph root;
-        private final LongConsumer memory;
+        private final int maxNodes;
 
-        Limits(LGraph root, LongConsumer memory) {
+        Limits(LGraph root, int maxNodes) {
             this.root = root;
-            this.memory = memory;
+            this.maxNodes = maxNodes;
         }
 
         @Override
         public IElkProgressMonitor subTask(float work) {
             if (System.nanoTime() - start > MAX_SECONDS * 1_000_000_000L) {
-                throw new TooLargeToDrawException();
+                throw new NotAvailableException(TOO_LARGE, false);
             }
-            memory.accept(BYTES_PER_NODE * countNodes(root));
+            Drawing.requireAtMost(maxNodes, countNodes(root));
             return this;
         }
 
@@ -133,13 +133,13 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
     /** Creates a layout for one graph. */
     public ElkLayout() {}
 
-    /**
-     * Lays out the graph.
-     *
-     * @param memory receives the total number of bytes that the next step needs; may throw to stop the layout
-     */
+    /** Lays out the graph. For {@code maxNodes}, see {@link Drawing#of}. */
     @Override
-    public Layout apply(Graph graph, LongConsumer memory) {
+    public Layout apply(Graph graph, Integer maxNodes) {
+        // ELK keeps two copies of the graph, and adds nodes for ports and labels.
+        Drawing.requireAtMost(
+                maxNodes,
+                2L * (graph.frames() + graph.boxes().size()) + graph.links().size() * 4L / 3);
         ElkNode root = ElkGraphUtil.createGraph();
         configure(root);
         for (int i = 0; i < graph.frames(); i++) {
@@ -160,9 +160,9 @@ public final class ElkLayout implements BiFunction<Graph, LongConsumer, Layout> 
         ElkGraphTransformer transformer = new ElkGraphTransformer();
         LGraph layered = transformer.importGraph(root);
         try {
-            new ElkLayered().doCompoundLayout(layered, new Limits(layered, memory));
+            new ElkLayered().doCompoundLayout(layered, new Limits(layered, maxNodes));
         } catch (StackOverflowError e) {
-            throw new TooLargeToDrawException();
+            throw new NotAvailableException(TOO_LARGE, false);
         }
         transformer.applyLayout(layered);
         return result(root, graph);

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.LongConsumer;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +47,9 @@ final class ElkLoader extends ClassLoader {
 
     /** Returns a function that lays out one connected graph. */
     @SuppressWarnings("unchecked")
-    static BiFunction<Graph, LongConsumer, Layout> newLayout() {
+    static BiFunction<Graph, Integer, Layout> newLayout() {
         try {
-            return (BiFunction<Graph, LongConsumer, Layout>) Loaded.LAYOUT.newInstance();
+            return (BiFunction<Graph, Integer, Layout>) Loaded.LAYOUT.newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /** Lays out the unconnected parts of a graph separately, and arranges them in columns. */
@@ -27,12 +26,6 @@ final class GraphLayout {
 
     /** The desired ratio of width to height. */
     private static final double RATIO = 1.5;
-
-    /** Measured heap that the algorithm needs if links are short. {@link ElkLayout} accounts for long ones. */
-    private static final int BYTES = 400_000;
-
-    private static final int BYTES_PER_NODE = 6_500;
-    private static final int BYTES_PER_LINK = 4_500;
 
     private final Graph graph;
 
@@ -49,31 +42,19 @@ final class GraphLayout {
         this.graph = graph;
     }
 
-    /**
-     * Lays out a graph.
-     *
-     * @param memory receives the total number of bytes that the next step needs; may throw to stop the layout
-     */
-    static Layout of(Graph graph, LongConsumer memory) {
+    /** Lays out a graph. For {@code maxNodes}, see {@link Drawing#of}. */
+    static Layout of(Graph graph, int maxNodes) {
         GraphLayout whole = new GraphLayout(graph);
-        List<Part> parts = whole.parts();
-        memory.accept(parts.stream().mapToLong(part -> heapBytes(part)).max().orElse(0));
         List<PlacedPart> placed = new ArrayList<>();
-        for (Part part : parts) {
-            placed.add(new PlacedPart(part, layOut(whole.graph(part), memory)));
+        for (Part part : whole.parts()) {
+            placed.add(new PlacedPart(part, layOut(whole.graph(part), maxNodes)));
         }
         return whole.arrange(placed);
     }
 
-    private static long heapBytes(Part part) {
-        return BYTES
-                + (long) BYTES_PER_NODE * (part.boxes.size() + part.frames.size())
-                + (long) BYTES_PER_LINK * part.links.size();
-    }
-
     /** Lays out a part twice. The first layout shows where the links to each box come from. */
-    private static Layout layOut(Graph part, LongConsumer memory) {
-        Layout draft = ElkLoader.newLayout().apply(part, memory);
+    private static Layout layOut(Graph part, int maxNodes) {
+        Layout draft = ElkLoader.newLayout().apply(part, maxNodes);
         List<Link> links = new ArrayList<>(part.links());
         Map<Port, List<Integer>> entering = new HashMap<>();
         for (int i = 0; i < links.size(); i++) {
@@ -88,7 +69,7 @@ final class GraphLayout {
         entering.forEach((port, numbers) -> separate(numbers, port, draft, links));
         return links.equals(part.links())
                 ? draft
-                : ElkLoader.newLayout().apply(new Graph(part.frames(), part.boxes(), links), memory);
+                : ElkLoader.newLayout().apply(new Graph(part.frames(), part.boxes(), links), maxNodes);
     }
 
     private static boolean leadsLeft(Link link, Layout layout) {

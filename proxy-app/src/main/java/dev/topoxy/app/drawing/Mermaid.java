@@ -2,20 +2,20 @@ package dev.topoxy.app.drawing;
 
 import dev.topoxy.app.drawing.Diagram.Kind;
 import dev.topoxy.app.drawing.Diagram.Shape;
-import dev.topoxy.app.text.TextOutput;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.OptionalInt;
 
 /** Writes a diagram as a Mermaid flowchart. */
 public final class Mermaid {
 
-    private final TextOutput out;
+    private final PrintWriter out;
 
-    private Mermaid(TextOutput out) {
+    private Mermaid(PrintWriter out) {
         this.out = out;
     }
 
-    public static void write(Diagram diagram, TextOutput out) {
+    public static void write(Diagram diagram, PrintWriter out) {
         new Mermaid(out).write(diagram);
     }
 
@@ -23,7 +23,7 @@ public final class Mermaid {
         out.append("flowchart TB\n");
         List<Shape> shapes = diagram.shapes();
         for (int frame = 0; frame < diagram.frames().size(); frame++) {
-            out.append("  subgraph f").append(frame).append(" [");
+            out.append("  subgraph f" + frame + " [");
             out.append(quoted(diagram.frames().get(frame).title())).append("]\n");
             shapes(shapes, OptionalInt.of(frame), "    ");
             out.append("  end\n");

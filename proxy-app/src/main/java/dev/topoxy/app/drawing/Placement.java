@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongConsumer;
 
 /** The positions of elements and the routes of their connections. Groups elements into blocks and lays these out. */
 final class Placement {
@@ -31,8 +30,8 @@ final class Placement {
     private final IdentityHashMap<Connection, Integer> linkNumbers = new IdentityHashMap<>();
     private final Layout layout;
 
-    /** Computes the layout. For {@code memory}, see {@link GraphLayout#of}. */
-    Placement(int frames, List<Element> elements, List<Connection> connections, LongConsumer memory) {
+    /** Computes the layout. For {@code maxNodes}, see {@link Drawing#of}. */
+    Placement(int frames, List<Element> elements, List<Connection> connections, int maxNodes) {
         this.frames = frames;
         this.blocks = Block.group(elements);
         for (Block block : blocks) {
@@ -44,7 +43,7 @@ final class Placement {
                 linked.add(connection);
             }
         }
-        this.layout = GraphLayout.of(new Graph(frames, boxes(), links()), memory);
+        this.layout = GraphLayout.of(new Graph(frames, boxes(), links()), maxNodes);
     }
 
     Layout layout() {

@@ -1,8 +1,10 @@
 package dev.topoxy.app.drawing;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.util.List;
 
 /** A position in a drawing. */
+@JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record Point(int x, int y) {
 
     static List<Point> moved(List<Point> points, int right, int down) {

@@ -91,7 +91,7 @@ final class ShortNames {
     }
 
     private static Step step(Shape shape, String label, String icon, boolean generated) {
-        return new Step(shape.name(), label, icon, generated, shape.mark());
+        return new Step(shape.name(), label, icon, generated, shape.mark().orNull());
     }
 
     /** Returns the icon of a step with a name from the developer, to which Kafka Streams may have added a suffix. */

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.function.LongConsumer;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
@@ -52,19 +51,19 @@ public final class TopologyDiagram {
         }
     }
 
-    private TopologyDiagram(InternalTopics internal, Marks marks, LongConsumer memory) {
-        this.diagram = new Diagram(memory);
+    private TopologyDiagram(InternalTopics internal, Marks marks) {
+        this.diagram = new Diagram();
         this.internal = internal;
         this.marks = marks;
     }
 
-    /** Returns the diagram of a description. For {@code memory}, see {@link Diagram#Diagram}. */
-    public static Diagram of(StreamsGroupTopologyDescription description, LongConsumer memory) {
-        return of(description, Marks.NONE, memory);
+    /** Returns the diagram of a description. */
+    public static Diagram of(StreamsGroupTopologyDescription description) {
+        return of(description, Marks.NONE);
     }
 
-    static Diagram of(StreamsGroupTopologyDescription description, Marks marks, LongConsumer memory) {
-        TopologyDiagram made = new TopologyDiagram(InternalTopics.of(description), marks, memory);
+    static Diagram of(StreamsGroupTopologyDescription description, Marks marks) {
+        TopologyDiagram made = new TopologyDiagram(InternalTopics.of(description), marks);
         for (Subtopology subtopology : description.subtopologies()) {
             made.frame(new Frame(subtopology.id(), "Subtopology " + subtopology.id(), false), subtopology.nodes(), "");
         }
@@ -88,8 +87,8 @@ public final class TopologyDiagram {
      * Returns the diagram of a partial topology from a join request. It shows the topics and stores of each
      * subtopology, but not its steps.
      */
-    public static Diagram of(PartialTopology partial, String applicationId, LongConsumer memory) {
-        Diagram diagram = new Diagram(memory);
+    public static Diagram of(PartialTopology partial, String applicationId) {
+        Diagram diagram = new Diagram();
         for (PartialTopology.Subtopology subtopology : partial.subtopologies()) {
             String title = "Subtopology " + subtopology.id();
             OptionalInt frame = OptionalInt.of(diagram.frame(new Frame(subtopology.id(), title, false)));

@@ -1,7 +1,10 @@
 package dev.topoxy.app.http;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpContent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,15 +28,20 @@ final class AdminConnections {
     /** Time to read a response. Slower clients are disconnected when memory is low. */
     private static final long MAX_READ_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** Size that any response may have without a reservation, so health checks and errors never need one. */
+    private static final int FREE_BYTES = 4 * 1024;
+
+    private final HeapShare share;
     private final Set<Connection> open = new HashSet<>();
     private final RateLimitedLog warnings;
 
-    AdminConnections(RateLimitedLog warnings) {
+    AdminConnections(HeapShare share, RateLimitedLog warnings) {
+        this.share = share;
         this.warnings = warnings;
     }
 
     /** An open connection. */
-    static final class Connection {
+    final class Connection {
         private final Channel channel;
         private final InetAddress address;
         private long usedNanos = System.nanoTime();
@@ -56,14 +65,29 @@ final class AdminConnections {
             authenticated = withToken;
         }
 
-        /** Records that a response is being sent, until {@link #responded} is called. */
-        void responding() {
-            usedNanos = System.nanoTime();
-            responding = true;
+        boolean isResponding() {
+            return responding;
         }
 
-        void responded() {
-            responding = false;
+        /**
+         * Sends a message, whose content is charged to the heap share until the write has succeeded or failed. Returns
+         * empty, and sends nothing, if the share has no room for it.
+         */
+        Optional<ChannelFuture> send(HttpContent message) {
+            long bytes = Math.max(0, message.content().readableBytes() - FREE_BYTES);
+            if (!share.tryAcquireQuietly(bytes)) {
+                closeSlowReaders();
+                if (!share.tryAcquire(bytes)) {
+                    message.release();
+                    return Optional.empty();
+                }
+            }
+            usedNanos = System.nanoTime();
+            responding = true;
+            return Optional.of(channel.writeAndFlush(message).addListener(written -> {
+                responding = false;
+                share.release(bytes);
+            }));
         }
     }
 
@@ -101,7 +125,7 @@ final class AdminConnections {
     }
 
     /** Closes the connections of slow readers to free memory for other responses. */
-    void closeSlowReaders() {
+    private void closeSlowReaders() {
         long now = System.nanoTime();
         open.stream()
                 .filter(connection -> connection.responding && now - connection.usedNanos > MAX_READ_NANOS)

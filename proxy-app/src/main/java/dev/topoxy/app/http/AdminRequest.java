@@ -1,6 +1,5 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.core.limit.HeapReservation;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param path decoded segments of the path, which may contain any characters, including slashes
  * @param crossOrigin whether a browser sent the request for a page of another origin
  * @param body content of at most a few kilobytes
- * @param memory reservation for handling the request and for the response; released when the response has been sent
+ * @param arguments segments of the path, by the names in braces in the pattern of the route
  */
 public record AdminRequest(
         String method,
@@ -30,14 +30,14 @@ public record AdminRequest(
         Optional<String> ifNoneMatch,
         boolean crossOrigin,
         String body,
-        HeapReservation memory) {
+        Map<String, String> arguments) {
 
     /**
      * Parses a request. The caller keeps ownership of the message.
      *
      * @throws IllegalArgumentException if the path or query is not encoded correctly
      */
-    static AdminRequest of(FullHttpRequest http, HeapReservation memory) {
+    static AdminRequest of(FullHttpRequest http) {
         QueryStringDecoder uri = new QueryStringDecoder(http.uri(), StandardCharsets.UTF_8, true, 64);
         String method = http.method().name();
         return new AdminRequest(
@@ -49,17 +49,22 @@ public record AdminRequest(
                 Optional.ofNullable(http.headers().get(HttpHeaderNames.IF_NONE_MATCH)),
                 isCrossOrigin(http.headers()),
                 http.content().toString(StandardCharsets.UTF_8),
-                memory);
+                Map.of());
     }
 
-    /**
-     * Returns this request for another response.
-     *
-     * @param knownTag ETag of the last response
-     * @param newMemory reservation for the next response
-     */
-    AdminRequest again(Optional<String> knownTag, HeapReservation newMemory) {
-        return new AdminRequest(method, path, query, host, authorization, knownTag, crossOrigin, body, newMemory);
+    AdminRequest with(Map<String, String> matched) {
+        return new AdminRequest(method, path, query, host, authorization, ifNoneMatch, crossOrigin, body, matched);
+    }
+
+    /** Returns this request without its If-None-Match header. */
+    AdminRequest unconditional() {
+        return new AdminRequest(
+                method, path, query, host, authorization, Optional.empty(), crossOrigin, body, arguments);
+    }
+
+    /** Returns the segment of the path that the route calls {@code {name}}. */
+    public String argument(String name) {
+        return Objects.requireNonNull(arguments.get(name), name);
     }
 
     private static List<String> parts(String rawPath) {
@@ -107,6 +112,6 @@ public record AdminRequest(
         } catch (NumberFormatException e) {
             // Reported below.
         }
-        throw new BadRequestException(name + " must be a number from " + min + " to " + max + ".");
+        throw HttpException.badRequest(name + " must be a number from " + min + " to " + max + ".");
     }
 }

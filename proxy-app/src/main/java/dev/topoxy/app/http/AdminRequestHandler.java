@@ -1,11 +1,8 @@
 package dev.topoxy.app.http;
 
 import dev.topoxy.app.http.AdminConnections.Connection;
-import dev.topoxy.app.text.TextOutput;
-import dev.topoxy.core.limit.HeapReservation;
-import dev.topoxy.core.limit.HeapShare;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -19,8 +16,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -37,22 +32,15 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     private final Router router;
     private final EventStreams events;
-    private final HeapShare share;
     private final RequestTimeoutHandler timeouts;
     private final Connection connection;
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>(1);
     private boolean busy;
-    private boolean responding;
+    private boolean streaming;
 
-    AdminRequestHandler(
-            Router router,
-            EventStreams events,
-            HeapShare share,
-            RequestTimeoutHandler timeouts,
-            Connection connection) {
+    AdminRequestHandler(Router router, EventStreams events, RequestTimeoutHandler timeouts, Connection connection) {
         this.router = router;
         this.events = events;
-        this.share = share;
         this.timeouts = timeouts;
         this.connection = connection;
     }
@@ -89,51 +77,46 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         boolean keepAlive =
                 HttpUtil.isKeepAlive(http) && http.decoderResult().isSuccess() && !timeouts.hasLargeRequest();
         boolean head = http.method().equals(HttpMethod.HEAD);
-        HeapReservation memory = new HeapReservation(share);
-        Optional<AdminRequest> request = read(http, memory);
+        Optional<AdminRequest> request = read(http);
         http.release();
         if (request.isEmpty()) {
             WrittenResponse response =
                     WrittenResponse.of(AdminResponse.problem(400, "The HTTP request is invalid or too large."));
-            write(ctx, response, memory, head, keepAlive);
+            write(ctx, response, head, keepAlive);
             return;
         }
         connection.requested(router.isAuthenticated(request.get()));
         router.handle(request.get(), ctx.executor(), response -> {
             if (response.status() == 200 && response.type().equals(EventStreams.TYPE) && !head) {
-                startEvents(ctx, request.get(), response, memory);
+                startEvents(ctx, request.get(), response);
             } else {
-                write(ctx, response, memory, head, keepAlive);
+                write(ctx, response, head, keepAlive);
             }
         });
     }
 
-    private static Optional<AdminRequest> read(FullHttpRequest http, HeapReservation memory) {
+    private static Optional<AdminRequest> read(FullHttpRequest http) {
         if (http.decoderResult().isFailure()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(AdminRequest.of(http, memory));
+            return Optional.of(AdminRequest.of(http));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    /** Keeps the connection open for events. It cannot be used for other requests afterwards. */
-    private void startEvents(
-            ChannelHandlerContext ctx, AdminRequest request, WrittenResponse response, HeapReservation memory) {
+    /**
+     * Keeps the connection open for events. It cannot be used for other requests afterwards. The request is kept, so it
+     * stays charged to the heap share until the connection is closed.
+     */
+    private void startEvents(ChannelHandlerContext ctx, AdminRequest request, WrittenResponse response) {
         if (!events.hasRoom()) {
-            memory.close();
             AdminResponse full = AdminResponse.retryLater(30, "Too many event streams are open. Close some pages.");
-            write(ctx, WrittenResponse.of(full), memory, false, false);
+            write(ctx, WrittenResponse.of(full), false, false);
             return;
         }
-        if (!ctx.channel().isActive()) {
-            memory.close();
-            return;
-        }
-        timeouts.allResponsesSent();
-        responding = true;
+        streaming = true;
         // Without reading, the end of the connection would go unnoticed.
         ctx.channel().config().setAutoRead(true);
         DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
@@ -141,34 +124,29 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         // By default, nginx collects small events until its buffer is full.
         head.headers().set("X-Accel-Buffering", "no");
         HttpUtil.setTransferEncodingChunked(head, true);
-        ctx.write(head);
-        events.add(ctx, connection, request, response, memory);
+        ctx.writeAndFlush(head);
+        events.add(ctx.channel(), connection, request, response);
     }
 
-    private void write(
-            ChannelHandlerContext ctx,
-            WrittenResponse response,
-            HeapReservation memory,
-            boolean head,
-            boolean wantsMore) {
+    private void write(ChannelHandlerContext ctx, WrittenResponse response, boolean head, boolean wantsMore) {
         // A client without the token has nothing else to request.
         boolean keepAlive = wantsMore && response.status() != 401;
         DefaultFullHttpResponse http = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()),
-                head ? Unpooled.EMPTY_BUFFER : content(response.body()));
+                head ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(response.body()));
         setHeaders(http.headers(), response);
         response.tag().ifPresent(tag -> http.headers().set(HttpHeaderNames.ETAG, tag));
         if (response.status() != 304) {
-            http.headers().set(HttpHeaderNames.CONTENT_LENGTH, response.body().size());
+            http.headers().set(HttpHeaderNames.CONTENT_LENGTH, response.body().remaining());
         }
         HttpUtil.setKeepAlive(http, keepAlive);
-        responding = true;
-        connection.responding();
-        ctx.writeAndFlush(http).addListener(written -> {
-            memory.close();
-            responding = false;
-            connection.responded();
+        Optional<ChannelFuture> sending = connection.send(http);
+        if (sending.isEmpty()) {
+            write(ctx, WrittenResponse.of(AdminResponse.LOW_MEMORY), head, keepAlive);
+            return;
+        }
+        sending.get().addListener(written -> {
             if (keepAlive && written.isSuccess()) {
                 next(ctx);
             } else {
@@ -191,12 +169,6 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         response.headers().forEach(headers::set);
     }
 
-    static ByteBuf content(TextOutput body) {
-        List<ByteBuf> arrays = new ArrayList<>();
-        body.forEachArray((array, offset, length) -> arrays.add(Unpooled.wrappedBuffer(array, offset, length)));
-        return Unpooled.wrappedBuffer(arrays.size() + 1, arrays.toArray(ByteBuf[]::new));
-    }
-
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         for (FullHttpRequest next = waiting.pollFirst(); next != null; next = waiting.pollFirst()) {
@@ -206,7 +178,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof IdleStateEvent && (responding || !busy)) {
+        if (event instanceof IdleStateEvent && (streaming || connection.isResponding() || !busy)) {
             ctx.close();
         }
     }

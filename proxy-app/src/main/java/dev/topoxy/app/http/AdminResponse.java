@@ -1,10 +1,17 @@
 package dev.topoxy.app.http;
 
 import dev.topoxy.app.json.Json;
-import dev.topoxy.app.text.TextOutput;
+import dev.topoxy.app.json.Records;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A response to a request.
@@ -18,31 +25,21 @@ import java.util.Optional;
 public record AdminResponse(
         int status, String type, Body body, boolean tagged, Optional<String> version, Map<String, String> headers) {
 
-    /** Writes the body. Called once, with output whose memory is limited. */
+    /** Writes the body. Called at most once, with a stream that throws if the body gets too large. */
     @FunctionalInterface
     public interface Body {
-        void write(TextOutput out);
+        void write(OutputStream out) throws IOException;
     }
 
     public static final String JSON = "application/json";
     public static final String TEXT = "text/plain; charset=utf-8";
-    public static final String SVG = "image/svg+xml";
 
-    private static final Map<Integer, String> TITLES = Map.of(
-            400, "Bad Request",
-            401, "Unauthorized",
-            403, "Forbidden",
-            404, "Not Found",
-            405, "Method Not Allowed",
-            409, "Conflict",
-            413, "Content Too Large",
-            500, "Internal Server Error",
-            501, "Not Implemented",
-            503, "Service Unavailable");
+    static final AdminResponse LOW_MEMORY =
+            retryLater(2, "Other requests are using the admin port's memory. Try again in a moment, or raise -Xmx.");
 
     /** Returns a response that clients may cache. */
     public static AdminResponse ok(String type, String body) {
-        return ok(type, out -> out.append(body));
+        return ok(type, bytes(body));
     }
 
     public static AdminResponse ok(String type, Body body) {
@@ -54,22 +51,40 @@ public record AdminResponse(
         return new AdminResponse(status, type, body, tagged, Optional.of(known), headers);
     }
 
-    public static AdminResponse json(Object value) {
-        return ok(JSON, out -> Json.write(value, out));
+    public static AdminResponse json(Record value) {
+        return json(() -> value);
+    }
+
+    /** Returns a response whose content is only computed for clients that do not have its {@link #version}. */
+    public static AdminResponse json(Supplier<Record> value) {
+        return ok(JSON, out -> Records.write(value.get(), out));
+    }
+
+    /** Returns a response with text in UTF-8. */
+    public static AdminResponse text(String type, Consumer<PrintWriter> text) {
+        return ok(type, out -> {
+            PrintWriter writer = new PrintWriter(out, false, StandardCharsets.UTF_8);
+            text.accept(writer);
+            writer.flush();
+        });
     }
 
     /** Returns a server-sent event. The connection receives another one whenever the response changes. */
-    public static AdminResponse event(String name, Object value) {
+    public static AdminResponse event(String name, Record value) {
         return ok(EventStreams.TYPE, out -> {
-            out.append("event: ").append(name).append("\ndata: ");
-            Json.write(value, out);
-            out.append('\n');
+            bytes("event: " + name + "\ndata: ").write(out);
+            Records.write(value, out);
+            out.write('\n');
         });
+    }
+
+    private static Body bytes(String text) {
+        return out -> out.write(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns a response that is valid only at this moment, so clients must not cache it. */
     public static AdminResponse uncached(int status, String type, String body) {
-        return new AdminResponse(status, type, out -> out.append(body), false, Optional.empty(), Map.of());
+        return new AdminResponse(status, type, bytes(body), false, Optional.empty(), Map.of());
     }
 
     /** Returns an error response in the format of RFC 9457. */
@@ -78,22 +93,16 @@ public record AdminResponse(
     }
 
     public static AdminResponse problem(int status, String detail, Map<String, String> headers) {
-        return new AdminResponse(
-                status,
-                "application/problem+json",
-                out -> Json.write(
-                        Json.object()
-                                .with("title", TITLES.getOrDefault(status, "Error"))
-                                .with("status", status)
-                                .with("detail", detail),
-                        out),
-                false,
-                Optional.empty(),
-                headers);
+        String body = Json.object(json -> {
+            json.writeStringField("title", HttpResponseStatus.valueOf(status).reasonPhrase());
+            json.writeNumberField("status", status);
+            json.writeStringField("detail", detail);
+        });
+        return new AdminResponse(status, "application/problem+json", bytes(body), false, Optional.empty(), headers);
     }
 
     /** Returns an error response for a request that may succeed later. */
-    static AdminResponse retryLater(int seconds, String detail) {
+    public static AdminResponse retryLater(int seconds, String detail) {
         return problem(503, detail, Map.of("Retry-After", Integer.toString(seconds)));
     }
 

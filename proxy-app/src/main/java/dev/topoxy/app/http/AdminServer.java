@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The HTTP server of the admin port. It has separate threads and a separate share of the heap, so requests cannot slow
  * down the relay.
+ *
+ * <p>Requests that are being received and responses that are being sent are charged to the share. The work between them
+ * is not: there are few threads for it, and each response may have half the size of the share.
  */
 public final class AdminServer implements AutoCloseable {
 
@@ -45,30 +48,36 @@ public final class AdminServer implements AutoCloseable {
     private final HeapShare share;
     private final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(AdminServer.class), Duration.ofSeconds(10));
-    private final AdminConnections connections = new AdminConnections(warnings);
+    private final AdminConnections connections;
     private final AdminPort port;
     private final Router router;
     private final EventStreams events;
     private Optional<Channel> listener = Optional.empty();
 
-    private AdminServer(AdminPort port, AccessControl accessControl, HeapShare share, List<Route> routes) {
+    /** Converts the exceptions that endpoints are expected to throw. All others get status 500. */
+    @FunctionalInterface
+    public interface Failures {
+        Optional<AdminResponse> explain(Throwable failure);
+    }
+
+    private AdminServer(AdminConfig config, AdminPort port, HeapShare share, Failures failures) {
         this.port = port;
         this.share = share;
-        router = new Router(routes, accessControl, workers, () -> eventLoop.execute(connections::closeSlowReaders));
-        events = new EventStreams(router, share, eventLoop.next());
+        connections = new AdminConnections(share, warnings);
+        router = new Router(new AccessControl(config, port.tls().isPresent()), workers, share.capacity() / 2, failures);
+        events = new EventStreams(router, eventLoop.next());
     }
 
     /**
      * Starts the server.
      *
-     * @param share heap share that is charged for requests
-     * @param routes routes that are always available
      * @throws IOException if the port cannot be bound; the message can be shown to the user
      */
-    public static AdminServer start(AdminConfig config, AdminPort port, HeapShare share, List<Route> routes)
+    public static AdminServer start(
+            AdminConfig config, AdminPort port, HeapShare share, List<Route> routes, Failures failures)
             throws IOException {
-        AccessControl accessControl = new AccessControl(config, port.tls().isPresent());
-        AdminServer server = new AdminServer(port, accessControl, share, routes);
+        AdminServer server = new AdminServer(config, port, share, failures);
+        server.serve(routes);
         try {
             server.bind(port.address());
         } catch (IOException | RuntimeException e) {
@@ -106,7 +115,7 @@ public final class AdminServer implements AutoCloseable {
         listener = Optional.of(bound.channel());
     }
 
-    /** Serves these routes in addition to the permanent ones. They replace the routes of the previous call. */
+    /** Replaces the routes. */
     public void serve(List<Route> routes) {
         router.serve(routes);
     }
@@ -122,7 +131,7 @@ public final class AdminServer implements AutoCloseable {
                         new IdleStateHandler(true, 0, 0, IDLE_SECONDS, TimeUnit.SECONDS),
                         new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
                         new HttpObjectAggregator(MAX_BODY_BYTES),
-                        new AdminRequestHandler(router, events, share, timeouts, connection));
+                        new AdminRequestHandler(router, events, timeouts, connection));
     }
 
     @Override

@@ -1,8 +1,6 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapShareFullException;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import io.netty.buffer.ByteBuf;
@@ -51,7 +49,8 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
 
     private final Duration timeout;
     private final RateLimitedLog warnings;
-    private final HeapReservation memory;
+    private final HeapShare share;
+    private long reserved;
     private long received;
     private boolean anyBytesReceived;
     private boolean handshakeDue;
@@ -68,7 +67,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         this.timeout = timeout;
         this.handshakeDue = secured;
         this.warnings = warnings;
-        this.memory = new HeapReservation(share);
+        this.share = share;
     }
 
     @Override
@@ -111,7 +110,8 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** Releases the memory of requests. Must be called when all of them have received their response. */
     void allResponsesSent() {
         received = 0;
-        memory.close();
+        share.release(reserved);
+        reserved = 0;
     }
 
     /** Returns whether the connection must be closed to free the memory that its requests use. */
@@ -153,9 +153,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
         }
         if (bytes instanceof ByteBuf buffer && !reserve(buffer.readableBytes())) {
             buffer.release();
-            ctx.write(WrittenResponse.of(
-                            AdminResponse.retryLater(2, "Other requests are using the admin port's memory. Try again."))
-                    .toBytes());
+            ctx.write(WrittenResponse.of(AdminResponse.LOW_MEMORY).toBytes());
             reject(Fault.TOO_LARGE, "not enough memory for the request: raise -Xmx");
             return;
         }
@@ -164,13 +162,12 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
 
     private boolean reserve(int more) {
         received += more;
-        long needed = COPIES * (received - FREE_BYTES);
-        try {
-            memory.acquire(Math.max(0, needed - memory.bytes()));
-            return true;
-        } catch (HeapShareFullException e) {
+        long needed = COPIES * Math.max(0, received - FREE_BYTES);
+        if (!share.tryAcquire(needed - reserved)) {
             return false;
         }
+        reserved = needed;
+        return true;
     }
 
     @Override
@@ -205,7 +202,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         stopTimer();
-        memory.close();
+        allResponsesSent();
         ctx.fireChannelInactive();
     }
 }

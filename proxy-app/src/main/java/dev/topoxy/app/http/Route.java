@@ -1,63 +1,65 @@
 package dev.topoxy.app.http;
 
+import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.Workers.Work;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * An endpoint for requests with a certain method and path.
  *
  * @param pattern segments of the path; a segment in braces matches any text
- * @param work type of work, which selects the threads; empty if the endpoint returns immediately and runs on the event
- *     loop
+ * @param work type of work, which selects the threads
  */
-public record Route(
-        String method, List<String> pattern, AccessControl.Access access, Optional<Work> work, Endpoint endpoint) {
+public record Route(String method, List<String> pattern, Access access, Work work, Endpoint endpoint) {
 
-    /** Handles requests. */
+    /** Handles requests. Throws {@link HttpException} to return an error. */
     @FunctionalInterface
     public interface Endpoint {
-
-        /**
-         * Returns the response to a request.
-         *
-         * @param arguments path segments that match the segments in braces
-         */
-        AdminResponse handle(AdminRequest request, List<String> arguments);
+        AdminResponse handle(AdminRequest request);
     }
 
-    public static Route quick(String path, AccessControl.Access access, Endpoint endpoint) {
-        return new Route("GET", parts(path), access, Optional.empty(), endpoint);
+    /** Returns a route that reads data. */
+    public static Route get(String path, Endpoint endpoint) {
+        return get(path, Access.DATA, endpoint);
     }
 
-    public static Route get(String path, AccessControl.Access access, Endpoint endpoint) {
-        Work work = access == AccessControl.Access.METRICS ? Work.METRICS : Work.DATA;
-        return new Route("GET", parts(path), access, Optional.of(work), endpoint);
+    /** Returns a route for GET requests. Health checks run on the event loop, so they must not block. */
+    public static Route get(String path, Access access, Endpoint endpoint) {
+        Work work = switch (access) {
+            case HEALTH -> Work.IMMEDIATE;
+            case METRICS -> Work.METRICS;
+            case PAGE, DATA -> Work.DATA;
+        };
+        return new Route("GET", parts(path), access, work, endpoint);
     }
 
+    /** Returns a route whose requests need much memory or time. They are handled one at a time. */
     public static Route heavy(String path, Endpoint endpoint) {
-        return new Route("GET", parts(path), AccessControl.Access.DATA, Optional.of(Work.HEAVY), endpoint);
+        return new Route("GET", parts(path), Access.DATA, Work.HEAVY, endpoint);
     }
 
-    public static Route put(String path, AccessControl.Access access, Endpoint endpoint) {
-        return new Route("PUT", parts(path), access, Optional.of(Work.DATA), endpoint);
+    public static Route put(String path, Endpoint endpoint) {
+        return new Route("PUT", parts(path), Access.DATA, Work.DATA, endpoint);
     }
 
     private static List<String> parts(String path) {
         return path.equals("/") ? List.of() : List.of(path.substring(1).split("/", -1));
     }
 
-    /** Returns the path segments that match the segments in braces, or empty if the path does not match. */
-    Optional<List<String>> match(List<String> path) {
+    /** Returns the path segments by the names in braces that they match, or empty if the path does not match. */
+    Optional<Map<String, String>> match(List<String> path) {
         if (path.size() != pattern.size()) {
             return Optional.empty();
         }
-        List<String> arguments = new ArrayList<>();
+        Map<String, String> arguments = new HashMap<>();
         for (int i = 0; i < path.size(); i++) {
-            if (pattern.get(i).startsWith("{")) {
-                arguments.add(path.get(i));
-            } else if (!pattern.get(i).equals(path.get(i))) {
+            String expected = pattern.get(i);
+            if (expected.startsWith("{")) {
+                arguments.put(expected.substring(1, expected.length() - 1), path.get(i));
+            } else if (!expected.equals(path.get(i))) {
                 return Optional.empty();
             }
         }

@@ -2,6 +2,7 @@ package dev.topoxy.app.http;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -16,9 +17,11 @@ final class Workers implements AutoCloseable {
 
     /** The type of work that a request causes. */
     enum Work {
+        /** Runs on the event loop. */
+        IMMEDIATE(0),
         DATA(2),
         METRICS(1),
-        /** Drawings and comparisons, one at a time. Each may use much memory, and a processor for a while. */
+        /** One request at a time, which may use much memory, and a processor for a while. */
         HEAVY(1);
 
         private final int threads;
@@ -31,7 +34,7 @@ final class Workers implements AutoCloseable {
     private final Map<Work, ThreadPoolExecutor> executors = new EnumMap<>(Work.class);
 
     Workers() {
-        for (Work work : Work.values()) {
+        for (Work work : EnumSet.complementOf(EnumSet.of(Work.IMMEDIATE))) {
             ThreadPoolExecutor executor = new ThreadPoolExecutor(
                     work.threads,
                     work.threads,
@@ -46,7 +49,7 @@ final class Workers implements AutoCloseable {
 
     /** Returns the executor for a type of work. It rejects tasks when its queue is full. */
     Executor of(Work work) {
-        return Objects.requireNonNull(executors.get(work));
+        return work == Work.IMMEDIATE ? Runnable::run : Objects.requireNonNull(executors.get(work));
     }
 
     @Override

@@ -1,9 +1,12 @@
 package dev.topoxy.app.http;
 
-import dev.topoxy.app.text.TextOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,14 +14,13 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 
 /**
  * A response whose body has been written.
  *
  * @param tag ETag with which a client can check whether the body has changed
  */
-record WrittenResponse(int status, String type, TextOutput body, Optional<String> tag, Map<String, String> headers) {
+record WrittenResponse(int status, String type, ByteBuffer body, Optional<String> tag, Map<String, String> headers) {
 
     /** Distinguishes the ETags of this process. Another program version may write the same document differently. */
     private static final String PROCESS = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
@@ -27,35 +29,52 @@ record WrittenResponse(int status, String type, TextOutput body, Optional<String
      * Writes the body of a response, unless the client already has it.
      *
      * @param ifNoneMatch If-None-Match header of the request
-     * @param memory reserves memory for the body
+     * @throws HttpException if the body has more than {@code maxBytes}
      */
-    static WrittenResponse of(AdminResponse response, Optional<String> ifNoneMatch, LongConsumer memory) {
-        Optional<String> version = response.version().map(known -> '"' + PROCESS + '-' + known + '"');
-        if (isKnown(version, ifNoneMatch)) {
-            return notModified(response, version);
+    static WrittenResponse of(AdminResponse response, Optional<String> ifNoneMatch, long maxBytes) {
+        Optional<String> tag = response.version().map(known -> '"' + PROCESS + '-' + known + '"');
+        if (!isKnown(tag, ifNoneMatch)) {
+            byte[] body = write(response.body(), maxBytes);
+            tag = response.tagged() ? tag.or(() -> Optional.of(tag(body))) : Optional.empty();
+            if (!isKnown(tag, ifNoneMatch)) {
+                return new WrittenResponse(
+                        response.status(), response.type(), ByteBuffer.wrap(body), tag, response.headers());
+            }
         }
-        TextOutput body = new TextOutput(memory);
-        response.body().write(body);
-        Optional<String> tag = response.tagged() ? version.or(() -> Optional.of(tag(body))) : Optional.empty();
-        return isKnown(tag, ifNoneMatch)
-                ? notModified(response, tag)
-                : new WrittenResponse(response.status(), response.type(), body, tag, response.headers());
+        return new WrittenResponse(304, response.type(), ByteBuffer.allocate(0), tag, response.headers());
     }
 
-    private static WrittenResponse notModified(AdminResponse response, Optional<String> tag) {
-        return new WrittenResponse(304, response.type(), TextOutput.unlimited(), tag, response.headers());
-    }
-
-    /** Writes a small response that needs no reservation. */
+    /** Writes a response that is known to be small. */
     static WrittenResponse of(AdminResponse response) {
-        return of(response, Optional.empty(), bytes -> {});
+        return of(response, Optional.empty(), Long.MAX_VALUE);
+    }
+
+    private static byte[] write(AdminResponse.Body body, long maxBytes) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if ((long) count + length > maxBytes) {
+                    throw new HttpException(
+                            503,
+                            "The response is larger than the " + maxBytes
+                                    + " bytes that this heap allows. Raise -Xmx.");
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+        try {
+            body.write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
     }
 
     /** Returns the complete response for a connection that has no HTTP codec and is closed afterwards. */
     ByteBuf toBytes() {
         String head = "HTTP/1.1 " + HttpResponseStatus.valueOf(status) + "\r\nConnection: close\r\nContent-Type: "
-                + type + "\r\nContent-Length: " + body.size() + "\r\n\r\n";
-        return Unpooled.copiedBuffer(head + body, StandardCharsets.UTF_8);
+                + type + "\r\nContent-Length: " + body.remaining() + "\r\n\r\n";
+        return Unpooled.wrappedBuffer(StandardCharsets.UTF_8.encode(head), body);
     }
 
     private static boolean isKnown(Optional<String> tag, Optional<String> ifNoneMatch) {
@@ -66,13 +85,10 @@ record WrittenResponse(int status, String type, TextOutput body, Optional<String
                         .anyMatch(each -> each.equals(tag.get()) || each.equals("W/" + tag.get()) || each.equals("*"));
     }
 
-    private static String tag(TextOutput body) {
+    private static String tag(byte[] body) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            body.forEachArray(digest::update);
-            return '"'
-                    + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest.digest(), 15))
-                    + '"';
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(body);
+            return '"' + Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, 15)) + '"';
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available", e);
         }

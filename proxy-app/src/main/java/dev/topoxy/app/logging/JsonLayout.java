@@ -6,7 +6,9 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.core.log.ConnectionId;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.event.KeyValuePair;
 
 /** Formats each event as a JSON object on one line. The connection and the event's key-value pairs become fields. */
@@ -14,30 +16,34 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        Json.Members members = Json.object()
-                .with("timestamp", TextLayout.TIMESTAMP.format(event.getInstant()))
-                .with("level", event.getLevel().toString())
-                .with("logger", event.getLoggerName())
-                .with("thread", event.getThreadName())
-                .with("message", String.valueOf(event.getFormattedMessage()));
+        Map<String, Object> members = new LinkedHashMap<>();
+        members.put("timestamp", TextLayout.TIMESTAMP.format(event.getInstant()));
+        members.put("level", event.getLevel().toString());
+        members.put("logger", event.getLoggerName());
+        members.put("thread", event.getThreadName());
+        members.put("message", String.valueOf(event.getFormattedMessage()));
         Object[] arguments = event.getArgumentArray();
         if (arguments != null) {
             for (Object argument : arguments) {
                 if (argument instanceof ConnectionId connection) {
-                    members.with("connection", connection.text());
+                    members.put("connection", connection.text());
                 }
             }
         }
         List<KeyValuePair> fields = event.getKeyValuePairs();
         if (fields != null) {
             for (KeyValuePair field : fields) {
-                members.with(field.key, field.value instanceof Number number ? number : String.valueOf(field.value));
+                members.put(field.key, field.value instanceof Number number ? number : String.valueOf(field.value));
             }
         }
         IThrowableProxy thrown = event.getThrowableProxy();
         if (thrown != null) {
-            members.with("exception", ThrowableProxyUtil.asString(thrown));
+            members.put("exception", ThrowableProxyUtil.asString(thrown));
         }
-        return Json.text(members);
+        return Json.object(json -> {
+            for (Map.Entry<String, Object> member : members.entrySet()) {
+                json.writeObjectField(member.getKey(), member.getValue());
+            }
+        });
     }
 }

@@ -1,10 +1,10 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.app.text.TextOutput;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.LiveMetrics;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -156,7 +156,7 @@ public final class PrometheusExport {
     }
 
     /** Writes the metrics of all clusters. */
-    public static void write(Collection<Applications> clusters, TextOutput out) {
+    public static void write(Collection<Applications> clusters, PrintWriter out) {
         for (Family family : Family.values()) {
             String type = family.metric.endsWith("_total") ? "counter" : "gauge";
             out.append("# HELP " + family.metric + " " + family.help + "\n");
@@ -175,7 +175,7 @@ public final class PrometheusExport {
     }
 
     private static void write(
-            Family family, String cluster, String group, Labels labels, double value, TextOutput out) {
+            Family family, String cluster, String group, Labels labels, double value, PrintWriter out) {
         out.append(family.metric + "{cluster=\"" + escaped(cluster) + "\",group=\"" + escaped(group) + '"');
         for (int i = 0; i < labels.namesAndValues.size(); i += 2) {
             out.append("," + labels.namesAndValues.get(i) + "=\"" + escaped(labels.namesAndValues.get(i + 1)) + '"');

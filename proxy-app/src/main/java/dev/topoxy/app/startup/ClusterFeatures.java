@@ -104,6 +104,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         catalog,
                         fleet,
                         telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE),
+                        heap.groups(),
+                        heap.telemetry(),
                         InstantSource.system()));
         applications.map(GroupCatalogMetrics::new).ifPresent(metrics::add);
         history.ifPresent(kept -> health.addOptional(
@@ -204,11 +206,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     RelayListener relayListener() {
         return relayListener;
-    }
-
-    /** Returns the groups and their descriptions, if topology descriptions or live metrics are enabled. */
-    Optional<GroupCatalog> catalog() {
-        return applications.map(Applications::groups);
     }
 
     Optional<Applications> applications() {

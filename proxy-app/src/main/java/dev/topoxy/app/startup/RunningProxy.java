@@ -138,7 +138,7 @@ public final class RunningProxy implements AutoCloseable {
             tls = Optional.of(ServerTls.open("admin: tls", started.admin().tls().get(), tlsReloader));
         }
         AdminPort port = new AdminPort(listen.get(), tls, started.relay().handshakeTimeout());
-        admin = Optional.of(Admin.start(started.admin(), port, health, metrics));
+        admin = Optional.of(Admin.start(started.admin(), port, heap, health, metrics));
     }
 
     private void addMetrics() {
@@ -173,7 +173,6 @@ public final class RunningProxy implements AutoCloseable {
     private void serveAdmin(ProxyConfig config) {
         admin.ifPresent(running -> running.serve(
                 config.clusters(),
-                features.stream().flatMap(each -> each.catalog().stream()).toList(),
                 features.stream().flatMap(each -> each.applications().stream()).toList()));
     }
 

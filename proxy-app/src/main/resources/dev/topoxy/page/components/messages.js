@@ -52,3 +52,11 @@ export function StaleBanner({live}) {
       <button class="button" type="button" onClick=${live.retry}>Try now</button>
     </div>`;
 }
+
+/** Names the bounds on memory that the proxy has reached, with their effect and the fix. */
+export function ShortageBanner({shortages}) {
+  return html`
+    <div class="shortage-banner" role="status">
+      <span><b>Numbers may be incomplete.</b> ${shortages.join(' ')}</span>
+    </div>`;
+}

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
@@ -53,9 +53,10 @@ abstract class AbstractApiTest {
     static final ObjectMapper MAPPER = new ObjectMapper();
 
     final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
+    final Heap heap = Heap.of(64 << 20);
     final HttpClient http = HttpClient.newHttpClient();
-    private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.of(HeapOwner.STORE));
-    final GroupRegistry registry = new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
+    private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
+    final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
     Optional<AdminServer> server = Optional.empty();
     volatile Optional<Deployment> deployment = Optional.empty();
     volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
@@ -73,17 +74,22 @@ abstract class AbstractApiTest {
                 Optional.of(history),
                 name -> deployment,
                 name -> allowedChanges,
-                new TopologySummaryCache(AdminPorts.share()),
+                new TopologySummaryCache(heap.admin()),
                 InstantSource.system());
-        List<Route> routes = new ArrayList<>(GroupApi.all(List.of(catalog), new Drawings()));
-        routes.addAll(ApplicationApi.routes(List.of(new Applications(
-                catalog, Fleet.of(registry), new ReportedMetrics("orders"), () -> ReportedMetrics.NOW))));
-        routes.addAll(LogApi.routes());
+        Applications applications = new Applications(
+                catalog,
+                Fleet.of(registry),
+                new ReportedMetrics("orders"),
+                heap.groups(),
+                heap.telemetry(),
+                () -> ReportedMetrics.NOW);
+        List<Route> routes =
+                new ArrayList<>(Admin.apiRoutes(new Clusters(List.of(applications)), new Drawings(heap.admin()), heap));
         routes.addAll(PageFiles.routes(() -> {}));
         routes.addAll(new Health().routes());
         AdminConfig config = new AdminConfig(
                 Optional.of(listen), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
-        server = Optional.of(AdminServer.start(config, AdminPorts.plain(listen), AdminPorts.share(), routes));
+        server = Optional.of(AdminServer.start(config, AdminPorts.plain(listen), heap.admin(), routes, Admin::explain));
     }
 
     @AfterEach

@@ -8,7 +8,6 @@ import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
@@ -55,7 +54,7 @@ class ApplicationApiTest {
 
     @BeforeEach
     void start() throws IOException {
-        GroupRegistry registry = new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime);
+        GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
         GroupCatalog groups = new GroupCatalog(
                 "main",
                 registry,
@@ -64,12 +63,22 @@ class ApplicationApiTest {
                 name -> TopologyChanges.ALLOW_SAFE,
                 new TopologySummaryCache(share),
                 () -> ReportedMetrics.NOW);
-        Applications created = new Applications(groups, Fleet.of(registry), metrics, () -> ReportedMetrics.NOW);
+        Applications created = new Applications(
+                groups,
+                Fleet.of(registry),
+                metrics,
+                HeapShare.unlimited(),
+                HeapShare.unlimited(),
+                () -> ReportedMetrics.NOW);
         applications = Optional.of(created);
         AdminConfig config = new AdminConfig(
                 Optional.of(listen), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
-        server = Optional.of(
-                AdminServer.start(config, AdminPorts.plain(listen), share, ApplicationApi.routes(List.of(created))));
+        server = Optional.of(AdminServer.start(
+                config,
+                AdminPorts.plain(listen),
+                share,
+                new ApplicationApi(new Clusters(List.of(created)), List::of).routes(),
+                Admin::explain));
     }
 
     @AfterEach
@@ -238,11 +247,11 @@ class ApplicationApiTest {
         for (Events each : open) {
             each.close();
         }
-        Awaitility.await().until(() -> share.used() == 0);
-        try (Events again = new Events(listen, "")) {
-            assertThat(again.status()).contains("200");
-        }
-        Awaitility.await().until(() -> share.used() == 0);
+        Awaitility.await().untilAsserted(() -> {
+            try (Events again = new Events(listen, "")) {
+                assertThat(again.status()).contains("200");
+            }
+        });
     }
 
     @Test

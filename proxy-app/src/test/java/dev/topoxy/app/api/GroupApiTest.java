@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminServer;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -90,6 +88,7 @@ class GroupApiTest extends AbstractApiTest {
     @Test
     void a_group_whose_latest_description_was_rejected_says_that_an_earlier_one_is_stored() throws Exception {
         pushOrders();
+        registry.learn(new TopologyVersion("orders", 0, new Uuid(1, 1)));
         registry.pushed("orders", Optional.of("It is too large."));
         assertThat(json(groupPath("orders")).get("reason").textValue())
                 .contains("an earlier description is stored", "It is too large.");
@@ -276,21 +275,52 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void a_drawing_uses_only_memory_that_client_requests_leave_free() throws Exception {
+    void a_drawing_needs_no_memory_of_client_requests() throws Exception {
         push("g", new Uuid(1, 1), Described.small("in", "count", "counts", "out"));
-        HeapShare requests = HeapShare.of(HeapOwner.REQUESTS);
-        long used = requests.used();
-        long free = requests.capacity() - used;
-        assertThat(requests.tryAcquire(free)).isTrue();
-        try {
-            HttpResponse<String> drawing = get(groupPath("g") + "/drawing");
-            assertThat(drawing.statusCode()).isEqualTo(503);
-            assertThat(drawing.headers().firstValue("Retry-After")).isPresent();
-        } finally {
-            requests.release(free);
-        }
+        assertThat(heap.requests().tryAcquire(heap.requests().capacity())).isTrue();
+
         assertThat(get(groupPath("g") + "/drawing").statusCode()).isEqualTo(200);
-        assertThat(requests.used()).isEqualTo(used);
+    }
+
+    @Test
+    void groups_with_long_ids_cannot_fill_the_heap_through_caches() throws Exception {
+        for (int i = 0; i < 60; i++) {
+            String group = i + "x".repeat(30_000);
+            push(group, new Uuid(1, i), Described.small("in", "count", "counts", "out"));
+            assertThat(json(groupPath(group)).has("description")).isTrue();
+            assertThat(get(groupPath(group) + "/drawing").statusCode()).isEqualTo(200);
+        }
+
+        // The ids are most of what the caches hold. Without evictions, each cache would hold 1.8 MB of them.
+        assertThat(heap.admin().used()).isBetween(1_000_000L, heap.admin().capacity() / 2);
+        assertThat(heap.shortages()).isEmpty();
+    }
+
+    @Test
+    void a_full_heap_share_is_reported_wherever_numbers_may_be_incomplete() throws Exception {
+        List<String> paths = List.of("", "/main/groups", "/main/applications", "/main/applications/orders");
+        for (String path : paths) {
+            assertThat(json("/api/v1/clusters" + path).has("shortages"))
+                    .as(path)
+                    .isFalse();
+        }
+
+        heap.groups().reject(1);
+
+        for (String path : paths) {
+            assertThat(texts(json("/api/v1/clusters" + path).path("shortages")))
+                    .as(path)
+                    .containsExactly(heap.groups().shortage().orElseThrow());
+        }
+    }
+
+    @Test
+    void a_sink_without_a_fixed_topic_has_null_as_its_topic() throws Exception {
+        List<Node> nodes = List.of(new StreamsGroupTopologyDescription.Sink("sink", Optional.empty(), Set.of()));
+        push("g", new Uuid(1, 1), new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
+
+        assertThat(get(groupPath("g") + "/topology").body())
+                .contains("{\"name\":\"sink\",\"type\":\"sink\",\"topic\":null,\"successors\":[]}");
     }
 
     @Test

@@ -2,9 +2,20 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.config.AdminConfig;
+import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.http.AbstractAdminServerTest;
+import dev.topoxy.app.http.AdminPorts;
+import dev.topoxy.app.metrics.Metrics;
+import dev.topoxy.core.address.HostPort;
+import java.io.File;
+import java.io.IOException;
 import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -77,5 +88,60 @@ class HealthTest extends AbstractAdminServerTest {
         assertThat(request("GET /readyz")).startsWith("HTTP/1.1 200").contains("degraded");
         other.set(Optional.of("No broker accepts."));
         assertThat(request("GET /readyz")).startsWith("HTTP/1.1 503").contains("not ready");
+    }
+
+    @Test
+    void a_proxy_with_a_full_heap_share_is_ready_and_names_the_fix() throws Exception {
+        start();
+        health.listening();
+        Heap heap = Heap.of(64 << 20);
+        health.addHeap(heap);
+        assertThat(body(request("GET /readyz"))).contains("\"status\":\"ready\"");
+
+        heap.telemetry().reject(1);
+
+        assertThat(request("GET /readyz"))
+                .startsWith("HTTP/1.1 200")
+                .contains("degraded", "\"condition\":\"heap\",\"ok\":false", "telemetry is full", "Raise -Xmx");
+    }
+
+    @Test
+    void health_checks_and_their_errors_do_not_need_jackson_databind() throws Exception {
+        List<URL> path = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (!entry.contains("jackson-databind")) {
+                path.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Object admin = loader.loadClass(Started.class.getName())
+                    .getConstructor(int.class)
+                    .newInstance(listen.port());
+            try (AutoCloseable running = (AutoCloseable) admin) {
+                assertThat(running.getClass().getClassLoader()).isSameAs(loader);
+                assertThat(request("GET /readyz")).contains("\"condition\":\"heap\"");
+                assertThat(request("GET /nothing")).startsWith("HTTP/1.1 404");
+                assertThat(request("GET /api/v1/clusters")).as("needs databind").startsWith("HTTP/1.1 500");
+            }
+        }
+    }
+
+    /** An admin server with all routes. */
+    public static final class Started implements AutoCloseable {
+        private final Admin admin;
+
+        public Started(int port) throws IOException {
+            HostPort address = new HostPort("127.0.0.1", port);
+            AdminConfig config = new AdminConfig(
+                    Optional.of(address), Optional.empty(), Optional.empty(), AdminConfig.Open.HEALTH, List.of());
+            admin = Admin.start(config, AdminPorts.plain(address), Heap.of(64 << 20), new Health(), new Metrics());
+            admin.serve(List.of(), List.of());
+        }
+
+        @Override
+        public void close() {
+            admin.close();
+        }
     }
 }

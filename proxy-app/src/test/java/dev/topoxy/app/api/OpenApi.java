@@ -2,7 +2,13 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,5 +93,60 @@ final class OpenApi {
                 .forEach(name -> assertThat(value.has(name.textValue()))
                         .as("%s.%s is present", at, name.textValue())
                         .isTrue());
+    }
+
+    /** Checks that a schema has the same properties as a record has components, at every depth. */
+    void checkType(Class<? extends Record> type, String schema) {
+        checkType(type, document.requiredAt("/components/schemas/" + schema), schema);
+    }
+
+    private void checkType(Type type, JsonNode schema, String at) {
+        if (schema.has("$ref")) {
+            checkType(type, document.at(schema.get("$ref").textValue().substring(1)), at);
+        } else if (type instanceof ParameterizedType generic && schema.has("items")) {
+            checkType(generic.getActualTypeArguments()[0], schema.get("items"), at + "[]");
+        } else if (type instanceof Class<?> plain && schema.has("properties")) {
+            Map<String, Type> components = components(plain);
+            assertThat(schema.get("properties").fieldNames())
+                    .toIterable()
+                    .as(at)
+                    .containsExactlyInAnyOrderElementsOf(components.keySet());
+            components.forEach((name, each) -> checkType(each, schema.at("/properties/" + name), at + "." + name));
+        } else if (type instanceof ParameterizedType generic) {
+            assertThat(generic.getRawType()).as(at).isEqualTo(Map.class);
+        } else {
+            JsonNode documented = schema.required("type");
+            assertThat((documented.isArray() ? documented.get(0) : documented).asText())
+                    .as(at)
+                    .isEqualTo(jsonType((Class<?>) type));
+        }
+    }
+
+    private static String jsonType(Class<?> type) {
+        return switch (type.getSimpleName()) {
+            case "int", "long", "Integer", "Long" -> "integer";
+            case "double", "Double" -> "number";
+            case "boolean", "Boolean" -> "boolean";
+            case "String", "Instant" -> "string";
+            case "Point" -> "array";
+            default -> type.isEnum() ? "string" : type.getName();
+        };
+    }
+
+    /** Returns the fields that a record, or any record of a sealed type, has in JSON. */
+    private static Map<String, Type> components(Class<?> type) {
+        Map<String, Type> components = new HashMap<>();
+        if (type.isSealed()) {
+            Arrays.stream(type.getPermittedSubclasses()).forEach(each -> components.putAll(components(each)));
+            return components;
+        }
+        for (RecordComponent component : type.getRecordComponents()) {
+            if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
+                components.putAll(components(component.getType()));
+            } else {
+                components.put(component.getName(), component.getGenericType());
+            }
+        }
+        return components;
     }
 }

@@ -52,9 +52,29 @@ class OpenApiDocumentTest extends AbstractApiTest {
 
     @Test
     void every_path_of_the_api_is_documented() throws Exception {
-        Set<String> routes = GroupApi.all(List.of(), new Drawings()).stream()
+        Set<String> routes = Admin.apiRoutes(new Clusters(List.of()), new Drawings(heap.admin()), heap).stream()
                 .map(route -> "/" + String.join("/", route.pattern()))
                 .collect(Collectors.toSet());
         assertThat(new OpenApi(json("/api/v1/openapi.json")).paths()).containsAll(routes);
+    }
+
+    @Test
+    void the_schemas_have_exactly_the_components_of_the_records() throws Exception {
+        OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
+
+        api.checkType(ClusterList.class, "Clusters");
+        api.checkType(GroupList.class, "Groups");
+        api.checkType(GroupHistory.class, "History");
+        api.checkType(GroupTopology.class, "Topology");
+        api.checkType(GroupApi.PartialDrawing.class, "Drawing");
+        api.checkType(Diff.class, "Diff");
+        api.checkType(LineageApi.TopicUsers.class, "Topic");
+        api.checkType(LineageApi.StoreUsers.class, "Store");
+        api.checkType(LineageApi.Lineage.class, "Lineage");
+        api.checkType(SearchApi.SearchResults.class, "SearchResults");
+        api.checkType(LogApi.Loggers.class, "Loggers");
+        api.checkType(ApplicationList.class, "Applications");
+        api.checkType(ApplicationDetails.class, "ApplicationDetails");
+        api.checkType(ApplicationApi.History.class, "ApplicationHistory");
     }
 }

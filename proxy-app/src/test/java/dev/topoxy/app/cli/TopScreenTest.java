@@ -2,20 +2,21 @@ package dev.topoxy.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.app.api.ApplicationDetails;
+import dev.topoxy.app.api.ApplicationList;
+import dev.topoxy.app.json.Records;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TopScreenTest {
 
-    private static JsonNode json(String text) throws Exception {
-        return new ObjectMapper().readTree(text.replace('\'', '"'));
+    private static <T extends Record> T json(Class<T> type, String text) throws Exception {
+        return Records.read(Records.parse(text.replace('\'', '"')), type);
     }
 
     @Test
     void applications_fit_into_80_columns() throws Exception {
-        JsonNode list = json("""
+        ApplicationList list = json(ApplicationList.class, """
                 {'cluster':'main','total':3,'counts':{'critical':1,'warning':0,'restoring':0,'unknown':1,'healthy':1},
                  'applications':[
                   {'application':'shop','status':'critical','recordsInPerSecond':11812.0,'lag':260600,
@@ -38,7 +39,7 @@ class TopScreenTest {
 
     @Test
     void long_names_are_complete_if_there_is_room() throws Exception {
-        JsonNode list = json("""
+        ApplicationList list = json(ApplicationList.class, """
                 {'cluster':'main','total':1,'applications':[{'application':'com.example.payments.refunds'}]}
                 """);
         assertThat(TopScreen.applications(list, 120))
@@ -51,7 +52,7 @@ class TopScreenTest {
 
     @Test
     void details_wrap_long_texts() throws Exception {
-        JsonNode shop = json("""
+        ApplicationDetails shop = json(ApplicationDetails.class, """
                 {'application':'shop','status':'warning','recordsInPerSecond':12.0,'lag':5,'tasks':{'running':1,'total':2},
                  'problems':[{'severity':'warning','title':'Task 0_1 is stuck','text':'Its restore has not moved for 2 min.',
                    'affects':['billing']}],
@@ -71,5 +72,23 @@ class TopScreenTest {
                         "  shop-0                    1  71 %  0_0",
                         "",
                         "  2026-12-17T03:10:30Z  shop-2 left. 5 t");
+    }
+
+    @Test
+    void fields_and_values_of_a_newer_proxy_are_ignored() throws Exception {
+        ApplicationList list = json(ApplicationList.class, """
+                {'cluster':'main','total':1,'new':{'a':[1]},'counts':{'paused':1},
+                 'applications':[{'application':'shop','status':'paused','new':2,'tasks':{'total':2,'new':1},
+                   'problems':[{'kind':'new','title':'It is paused','new':3}]}]}
+                """);
+
+        assertThat(TopScreen.applications(list, 80)).last().asString().contains("shop", "0/2", "It is paused");
+    }
+
+    @Test
+    void a_full_heap_share_is_shown_above_the_numbers() throws Exception {
+        ApplicationList list = json(ApplicationList.class, "{'shortages':['Raise -Xmx.']}");
+
+        assertThat(TopScreen.applications(list, 80)).contains("Numbers may be incomplete. Raise -Xmx.");
     }
 }

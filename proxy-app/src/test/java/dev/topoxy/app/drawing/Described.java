@@ -1,6 +1,7 @@
 package dev.topoxy.app.drawing;
 
-import dev.topoxy.app.text.TextOutput;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +64,8 @@ public final class Described {
 
     /** Returns the text of a description as the API returns it. */
     public static String text(StreamsGroupTopologyDescription description) {
-        TextOutput out = TextOutput.unlimited();
-        DescribeText.write(description, out);
+        StringWriter out = new StringWriter();
+        DescribeText.write(description, new PrintWriter(out));
         return out.toString();
     }
 }

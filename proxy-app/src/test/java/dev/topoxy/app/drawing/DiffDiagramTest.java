@@ -20,7 +20,7 @@ class DiffDiagramTest {
     private static Diagram diagram(Topology before, Topology after) {
         StreamsGroupTopologyDescription older = Described.pushed(before.describe());
         StreamsGroupTopologyDescription newer = Described.pushed(after.describe());
-        return DiffDiagram.of(TopologyDiff.between("orders", older, newer), older, newer, bytes -> {});
+        return DiffDiagram.of(TopologyDiff.between("orders", older, newer), older, newer);
     }
 
     /** Returns a topology that copies the first topic to the second one, the second one to the third one, and so on. */

@@ -9,14 +9,14 @@ import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
-import dev.topoxy.app.text.TextOutput;
 import dev.topoxy.filters.testkit.RandomTopology;
 import dev.topoxy.filters.testkit.Topologies;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -40,11 +40,11 @@ class DrawingTest {
     private static final Produced<String, String> WRITTEN = Produced.with(Serdes.String(), Serdes.String());
 
     private static Drawing draw(Topology topology) {
-        return draw(TopologyDiagram.of(Described.pushed(topology.describe()), bytes -> {}));
+        return draw(TopologyDiagram.of(Described.pushed(topology.describe())));
     }
 
     private static Drawing draw(Diagram diagram) {
-        return Drawing.of(diagram, "application", bytes -> {}, bytes -> {});
+        return Drawing.of(diagram, "application", Integer.MAX_VALUE);
     }
 
     private static Topology fulfilment() {
@@ -100,7 +100,7 @@ class DrawingTest {
                         .isFalse();
             }
             for (Frame frame : drawing.frames()) {
-                if (shape.frame().equals(Optional.of(frame.id()))) {
+                if (frame.id().equals(shape.frame())) {
                     assertThat(contains(frame.area(), shape.area()))
                             .as("%s is in its frame", shape)
                             .isTrue();
@@ -149,7 +149,7 @@ class DrawingTest {
             Map<String, Shape> shapes =
                     drawing.shapes().stream().collect(Collectors.toMap(Shape::id, Function.identity()));
             assertThat(drawing.edges())
-                    .filteredOn(edge -> edge.toStep().isPresent())
+                    .filteredOn(edge -> edge.toStep() != null)
                     .allSatisfy(edge -> assertThat(Objects.requireNonNull(shapes.get(edge.from()))
                                     .area()
                                     .bottom())
@@ -208,7 +208,9 @@ class DrawingTest {
         stream.selectKey((key, value) -> value).to("two", WRITTEN);
         List<List<String>> labels = draw(builder.build()).shapes().stream()
                 .filter(shape -> shape.kind() == Drawing.Kind.STEPS)
-                .map(shape -> shape.steps().stream().map(Step::label).toList())
+                .map(shape -> Objects.requireNonNull(shape.steps()).stream()
+                        .map(Step::label)
+                        .toList())
                 .toList();
         assertThat(labels)
                 .containsExactlyInAnyOrder(
@@ -219,7 +221,7 @@ class DrawingTest {
 
     @Test
     void a_removed_step_has_a_short_name_even_if_a_new_step_has_the_same_name() {
-        Diagram diagram = new Diagram(bytes -> {});
+        Diagram diagram = new Diagram();
         OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame("0", "0", false)));
         diagram.shape(new Diagram.Shape(Kind.SOURCE, "KSTREAM-SOURCE-0000000000 (removed)", "", frame, Mark.REMOVED));
         assertThat(draw(diagram).shapes().get(0).steps())
@@ -236,11 +238,11 @@ class DrawingTest {
         assertThat(drawing.shapes())
                 .filteredOn(shape -> shape.kind() == Drawing.Kind.TOPIC)
                 .extracting(Shape::name, Shape::frame)
-                .containsExactlyInAnyOrder(tuple("orders", Optional.empty()), tuple("retries", Optional.of("0")));
+                .containsExactlyInAnyOrder(tuple("orders", null), tuple("retries", "0"));
     }
 
     private static Diagram hostile() {
-        Diagram diagram = new Diagram(bytes -> {});
+        Diagram diagram = new Diagram();
         OptionalInt frame = OptionalInt.of(diagram.frame(new Diagram.Frame(HOSTILE, HOSTILE, false)));
         int one = diagram.shape(new Diagram.Shape(Kind.PROCESSOR, HOSTILE, HOSTILE, frame, Mark.NONE));
         int next = diagram.shape(new Diagram.Shape(Kind.PROCESSOR, "next", "", frame, Mark.NONE));
@@ -260,20 +262,20 @@ class DrawingTest {
         assertIsReadable(drawing);
         assertThat(drawing.width()).isLessThan(1_000);
         assertThat(drawing.frames().get(0).label()).startsWith("<img src=x").doesNotContain("\u202e", "\u0000");
-        assertThat(draw(new Diagram(bytes -> {})).shapes()).isEmpty();
+        assertThat(draw(new Diagram()).shapes()).isEmpty();
     }
 
     @Test
     void hostile_names_stay_within_their_quotes_in_dot_and_mermaid() {
-        TextOutput graph = TextOutput.unlimited();
-        Dot.write(hostile(), HOSTILE, graph);
+        StringWriter graph = new StringWriter();
+        Dot.write(hostile(), HOSTILE, new PrintWriter(graph));
         String dot = graph.toString();
         assertThat(dot.lines().filter(line -> line.contains("->"))).hasSize(5);
         assertThat(dot.lines().skip(1).filter(line -> line.contains("[label=")))
                 .allSatisfy(
                         line -> assertThat(line).matches("\\s+n\\d+ \\[label=\"([^\"\\\\]++|\\\\.)*+\", shape=.*\\];"));
-        TextOutput flowchart = TextOutput.unlimited();
-        Mermaid.write(hostile(), flowchart);
+        StringWriter flowchart = new StringWriter();
+        Mermaid.write(hostile(), new PrintWriter(flowchart));
         assertThat(flowchart.toString()).doesNotContain("<", "&", "`", "{").contains("#60;img");
     }
 }

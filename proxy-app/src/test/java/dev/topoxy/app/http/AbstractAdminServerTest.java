@@ -2,7 +2,6 @@ package dev.topoxy.app.http;
 
 import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.AdminConfig;
-import dev.topoxy.app.json.Json;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.testkit.FreePorts;
@@ -29,6 +28,8 @@ public abstract class AbstractAdminServerTest {
     final AtomicInteger largeResponses = new AtomicInteger();
     Optional<AdminServer> server = Optional.empty();
 
+    record Echo(String text) {}
+
     @AfterEach
     void close() {
         release.countDown();
@@ -42,19 +43,15 @@ public abstract class AbstractAdminServerTest {
         routes.add(Route.get(
                 "/echo/{text}",
                 AccessControl.Access.DATA,
-                (request, arguments) -> AdminResponse.json(Json.object().with("text", arguments.get(0)))));
+                request -> AdminResponse.json(new Echo(request.argument("text")))));
         routes.add(Route.get(
-                "/metrics",
-                AccessControl.Access.METRICS,
-                (request, arguments) -> AdminResponse.ok(AdminResponse.TEXT, "m")));
-        routes.add(Route.get(
-                "/page",
-                AccessControl.Access.PAGE,
-                (request, arguments) -> AdminResponse.ok(AdminResponse.TEXT, "page")));
-        routes.add(Route.get("/broken", AccessControl.Access.DATA, (request, arguments) -> {
+                "/metrics", AccessControl.Access.METRICS, request -> AdminResponse.ok(AdminResponse.TEXT, "m")));
+        routes.add(
+                Route.get("/page", AccessControl.Access.PAGE, request -> AdminResponse.ok(AdminResponse.TEXT, "page")));
+        routes.add(Route.get("/broken", AccessControl.Access.DATA, request -> {
             throw new IllegalStateException("secret detail");
         }));
-        routes.add(Route.get("/stuck", AccessControl.Access.DATA, (request, arguments) -> {
+        routes.add(Route.get("/stuck", AccessControl.Access.DATA, request -> {
             try {
                 release.await();
             } catch (InterruptedException e) {
@@ -62,11 +59,24 @@ public abstract class AbstractAdminServerTest {
             }
             return AdminResponse.ok(AdminResponse.TEXT, "at last");
         }));
-        routes.add(Route.get("/large", AccessControl.Access.DATA, (request, arguments) -> {
+        routes.add(Route.get("/large", AccessControl.Access.DATA, request -> {
             largeResponses.incrementAndGet();
             return AdminResponse.ok(AdminResponse.TEXT, "x".repeat(2 << 20));
         }));
-        server = Optional.of(AdminServer.start(config, AdminPorts.plain(listen), share, routes));
+        routes.add(Route.get(
+                "/huge",
+                request -> AdminResponse.text(AdminResponse.TEXT, out -> {
+                    for (long i = 0; i < Long.MAX_VALUE; i++) {
+                        out.append("endless");
+                    }
+                })));
+        routes.add(Route.get("/events/{text}", request -> AdminResponse.event("echo", new Echo("x"))));
+        routes.add(Route.get(
+                "/large-events",
+                request ->
+                        AdminResponse.event("echo", new Echo(largeResponses.incrementAndGet() + "x".repeat(2 << 20)))));
+        server = Optional.of(
+                AdminServer.start(config, AdminPorts.plain(listen), share, routes, failure -> Optional.empty()));
     }
 
     protected void start() throws IOException {

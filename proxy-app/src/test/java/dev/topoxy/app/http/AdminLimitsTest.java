@@ -119,8 +119,8 @@ class AdminLimitsTest extends AbstractAdminServerTest {
     @Test
     void slow_readers_are_closed_when_memory_is_short() throws Exception {
         start();
-        try (Socket one = slowReader();
-                Socket other = slowReader()) {
+        try (Socket one = slowReader("/large");
+                Socket other = slowReader("/large")) {
             assertThat(List.of(one, other)).allMatch(Socket::isConnected);
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
@@ -129,14 +129,48 @@ class AdminLimitsTest extends AbstractAdminServerTest {
         Awaitility.await().untilAsserted(() -> assertThat(share.used()).isZero());
     }
 
+    @Test
+    void a_response_that_grows_beyond_its_limit_becomes_an_error() throws Exception {
+        start();
+
+        assertThat(request("GET /huge")).startsWith("HTTP/1.1 503").contains("Raise -Xmx");
+        assertThat(share.used()).isZero();
+    }
+
+    @Test
+    void an_event_stream_is_charged_for_its_request_until_it_is_closed() throws Exception {
+        start();
+
+        try (Socket stream = keepAlive("/events/" + "x".repeat(90_000))) {
+            assertThat(stream.getInputStream().read()).isEqualTo('H');
+            assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
+            assertThat(share.used()).isGreaterThan(90_000);
+        }
+
+        Awaitility.await().untilAsserted(() -> assertThat(share.used()).isZero());
+    }
+
+    @Test
+    void an_event_is_charged_while_its_reader_does_not_read() throws Exception {
+        start();
+
+        try (Socket stream = slowReader("/large-events")) {
+            assertThat(stream.isConnected()).isTrue();
+            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> share.used() > 1 << 20);
+        }
+
+        Awaitility.await().untilAsserted(() -> assertThat(share.used()).isZero());
+    }
+
     /** Opens a connection that has read the first byte of a large response. */
-    private Socket slowReader() throws IOException {
+    private Socket slowReader(String path) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(4096);
         socket.connect(new InetSocketAddress(listen.host(), listen.port()));
         socket.setSoTimeout(20_000);
         socket.getOutputStream()
-                .write(("GET /large HTTP/1.1\r\nHost: " + listen + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                .write(("GET " + path + " HTTP/1.1\r\nHost: " + listen + "\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII));
         assertThat(socket.getInputStream().read()).isEqualTo('H');
         return socket;
     }

@@ -1,7 +1,6 @@
 package dev.topoxy.app.http;
 
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +16,6 @@ public final class AdminPorts {
 
     /** Returns a heap share of the size that it has with the default heap. */
     public static HeapShare share() {
-        return new HeapShare(HeapOwner.ADMIN, 5 << 20);
+        return HeapShare.ofBytes(5 << 20);
     }
 }

@@ -3,7 +3,6 @@ package dev.topoxy.app.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.app.json.Json;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
@@ -22,19 +21,18 @@ class AdminShutdownTest extends AbstractAdminServerTest {
         AtomicInteger calls = new AtomicInteger();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         start();
-        server.orElseThrow().serve(List.of(Route.get("/events", AccessControl.Access.DATA, (request, arguments) -> {
-            request.memory().acquire(100);
+        server.orElseThrow().serve(List.of(Route.get("/events", AccessControl.Access.DATA, request -> {
             if (calls.incrementAndGet() == slowCall) {
                 closed.join();
             }
-            return AdminResponse.event("call", Json.object().with("number", calls.get()));
+            return AdminResponse.event("call", new Echo(calls.get() + "x".repeat(10_000)));
         })));
 
-        try (Socket client = keepAlive("/events")) {
+        try (Socket client = keepAlive("/events?" + "x".repeat(10_000))) {
             await().until(() -> calls.get() == slowCall);
+            assertThat(share.used()).as("the long request").isPositive();
             server.orElseThrow().close();
             server = Optional.empty();
-            assertThat(share.used()).isPositive();
         } finally {
             closed.complete(true);
         }

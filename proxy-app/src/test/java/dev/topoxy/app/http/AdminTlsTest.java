@@ -105,14 +105,13 @@ class AdminTlsTest {
         routes.add(Route.get(
                 "/api/v1/clusters",
                 AccessControl.Access.DATA,
-                (request, arguments) ->
-                        AdminResponse.ok(AdminResponse.JSON, "{\"clusters\":[{\"cluster\":\"main\"}]}")));
+                request -> AdminResponse.ok(AdminResponse.JSON, "{\"clusters\":[{\"cluster\":\"main\"}]}")));
         routes.add(Route.get(
                 "/api/v1/clusters/{cluster}/groups",
                 AccessControl.Access.DATA,
-                (request, arguments) -> AdminResponse.ok(AdminResponse.JSON, "{\"total\":0,\"groups\":[]}")));
-        server =
-                Optional.of(AdminServer.start(config, new AdminPort(listen, tls, timeout), AdminPorts.share(), routes));
+                request -> AdminResponse.ok(AdminResponse.JSON, "{\"total\":0,\"groups\":[]}")));
+        server = Optional.of(AdminServer.start(
+                config, new AdminPort(listen, tls, timeout), AdminPorts.share(), routes, failure -> Optional.empty()));
     }
 
     private void startSecured(Duration timeout) throws IOException {

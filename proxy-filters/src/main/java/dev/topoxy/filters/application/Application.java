@@ -83,6 +83,11 @@ public record Application(
         return rate(flow -> flow.direction() == Direction.CONSUMED);
     }
 
+    /** Returns the records per second that the application reads from a topic, or writes to it. */
+    public OptionalDouble rate(String topic, Direction direction) {
+        return rate(flow -> flow.direction() == direction && flow.topic().equals(topic));
+    }
+
     /** Returns the records per second of the matching flows, or empty if none is known. */
     public OptionalDouble rate(Predicate<Flow> filter) {
         DoubleSummaryStatistics rates = metrics().flows().stream()
@@ -108,6 +113,13 @@ public record Application(
     /** Returns the change of the lag per minute. */
     public OptionalDouble lagPerMinute() {
         return history.map(known -> new Series(known.lag(), known.interval()).changePerMinute())
+                .orElse(OptionalDouble.empty());
+    }
+
+    /** Returns the change of the lag in one topic per minute. */
+    public OptionalDouble lagPerMinute(String topic) {
+        return history.flatMap(known -> Optional.ofNullable(known.lagByTopic().get(topic))
+                        .map(lag -> new Series(lag, known.interval()).changePerMinute()))
                 .orElse(OptionalDouble.empty());
     }
 

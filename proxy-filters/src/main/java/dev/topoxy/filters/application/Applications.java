@@ -1,8 +1,6 @@
 package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Problem.Kind;
 import dev.topoxy.filters.application.Problem.Severity;
@@ -41,12 +39,11 @@ public final class Applications {
     /** Time until the first metrics of a new client arrive. */
     private static final Duration FIRST_METRICS = Duration.ofSeconds(30);
 
-    /** Heap size of an entry in a list. */
-    private static final int ENTRY_BYTES = 100;
-
     private final GroupCatalog groups;
     private final Fleet fleet;
     private final LiveMetrics metrics;
+    private final HeapShare groupsShare;
+    private final HeapShare telemetryShare;
     private final InstantSource clock;
     private final BoundedMap<String, ProblemHistory> problems;
 
@@ -69,14 +66,23 @@ public final class Applications {
      * @param groups groups and stored descriptions of the cluster
      * @param fleet members of the groups
      * @param metrics metrics that clients report
+     * @param groupsShare holds members and problems; while it is full, members may be missing
+     * @param telemetryShare holds the metrics; while it is full, some are missing
      */
-    public Applications(GroupCatalog groups, Fleet fleet, LiveMetrics metrics, InstantSource clock) {
+    public Applications(
+            GroupCatalog groups,
+            Fleet fleet,
+            LiveMetrics metrics,
+            HeapShare groupsShare,
+            HeapShare telemetryShare,
+            InstantSource clock) {
         this.groups = groups;
         this.fleet = fleet;
         this.metrics = metrics;
         this.clock = clock;
-        this.problems = new BoundedMap<>(
-                HeapShare.of(HeapOwner.GROUPS), (name, history) -> history.bytes(), EXPIRY, System::nanoTime);
+        this.groupsShare = groupsShare;
+        this.telemetryShare = telemetryShare;
+        this.problems = new BoundedMap<>(groupsShare, EXPIRY, System::nanoTime);
     }
 
     /** Returns the stored descriptions of the cluster. */
@@ -93,19 +99,15 @@ public final class Applications {
     public void diagnose() {
         Set<String> names = new HashSet<>(metrics.groupIds());
         names.addAll(fleet.groupIds());
-        try (Lineage lineage = new Lineage(groups, metrics, names)) {
-            names.forEach(name -> diagnose(name, lineage));
-        }
-        problems.entries().stream()
-                .map(Map.Entry::getKey)
-                .filter(name -> !names.contains(name))
-                .forEach(problems::remove);
+        Lineage lineage = new Lineage(groups, metrics, names);
+        names.forEach(name -> diagnose(name, lineage));
+        problems.keys().stream().filter(name -> !names.contains(name)).forEach(problems::remove);
     }
 
     private void diagnose(String name, Lineage lineage) {
         Application application = application(name);
         ProblemHistory before = Optional.ofNullable(problems.get(name)).orElse(ProblemHistory.NONE);
-        List<Problem> found = Diagnosis.of(application).stream()
+        List<Problem> found = Diagnosis.of(application, groupsShare.shortage().isEmpty()).stream()
                 .map(problem -> problem.kind().delaysOthers()
                         ? problem.affecting(before.find(problem)
                                 .map(entry -> entry.problem().affects())
@@ -116,7 +118,7 @@ public final class Applications {
         if (after.entries().isEmpty()) {
             problems.remove(name);
         } else {
-            problems.compute(name, old -> after);
+            problems.put(name, after);
         }
         if (application.reported().isPresent()) {
             Map<String, Reason> restoring = new HashMap<>();
@@ -128,17 +130,12 @@ public final class Applications {
         }
     }
 
-    /**
-     * Returns all applications, most urgent first. Does not block.
-     *
-     * @param memory reservation for the list
-     */
-    public List<Entry> list(HeapReservation memory) {
+    /** Returns all applications, most urgent first. Does not block. */
+    public List<Entry> list() {
         Set<String> reporting = new HashSet<>(metrics.groupIds());
-        Set<String> names = new TreeSet<>(groups.ids(memory));
+        Set<String> names = new TreeSet<>(groups.ids());
         names.addAll(reporting);
         names.addAll(fleet.groupIds());
-        memory.acquire((long) ENTRY_BYTES * names.size());
         return names.stream()
                 .map(name -> new Entry(name, status(name, reporting.contains(name))))
                 .sorted(Comparator.comparing(Entry::status))
@@ -195,8 +192,12 @@ public final class Applications {
         if (application.reported().isPresent()) {
             return Optional.empty();
         }
+        Optional<String> shortage = telemetryShare.shortage().or(groupsShare::shortage);
+        if (shortage.isPresent() && metrics != LiveMetrics.NONE) {
+            return shortage;
+        }
         if (application.membership().members().isEmpty()) {
-            return Optional.of("No instance sends heartbeats through this proxy.");
+            return groupsShare.shortage().or(() -> Optional.of("No instance sends heartbeats through this proxy."));
         }
         if (metrics == LiveMetrics.NONE) {
             return Optional.of("Topoxy does not request metrics from the clients of this cluster.");

@@ -53,8 +53,12 @@ final class Diagnosis {
         this.metrics = application.metrics();
     }
 
-    /** Returns the problems in no particular order. */
-    static List<Problem> of(Application application) {
+    /**
+     * Returns the problems in no particular order.
+     *
+     * @param membersKnown false if this proxy may have forgotten members, which is not the fault of the application
+     */
+    static List<Problem> of(Application application, boolean membersKnown) {
         Diagnosis diagnosis = new Diagnosis(application);
         diagnosis.problems.addAll(LagDiagnosis.of(application));
         diagnosis.findBlockedThreads();
@@ -63,7 +67,9 @@ final class Diagnosis {
         diagnosis.findDeadThreads();
         diagnosis.findHotPartitions();
         application.deployment().ifPresent(diagnosis::add);
-        diagnosis.problems.addAll(MembershipDiagnosis.of(application));
+        if (membersKnown) {
+            diagnosis.problems.addAll(MembershipDiagnosis.of(application));
+        }
         return diagnosis.problems;
     }
 

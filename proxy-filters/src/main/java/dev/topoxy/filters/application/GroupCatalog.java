@@ -1,7 +1,6 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.limit.HeapReservation;
-import dev.topoxy.core.limit.HeapShareFullException;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
@@ -12,7 +11,7 @@ import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.topology.DescriptionHeapSize;
+import dev.topoxy.filters.group.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,10 +39,7 @@ public final class GroupCatalog {
     private static final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(GroupCatalog.class), Duration.ofMinutes(1));
 
-    /** Heap size of the references to an id in a list and in a sorted copy of it. */
-    private static final int ID_BYTES = 24;
-
-    /** Limits reading to one description at a time. Its memory size is unknown until it has been read. */
+    /** Lets one thread at a time create a summary, for which it holds a whole description. */
     private static final Object READING = new Object();
 
     private final String cluster;
@@ -90,13 +86,8 @@ public final class GroupCatalog {
         return history.flatMap(TopologyHistory::lag);
     }
 
-    /**
-     * Returns the ids of all groups, sorted. Does not block.
-     *
-     * @param memory reservation for the list
-     */
-    public List<String> ids(HeapReservation memory) {
-        memory.acquire((long) ID_BYTES * (registry.size() + storedCount()));
+    /** Returns the ids of all groups, sorted. Does not block. */
+    public List<String> ids() {
         return Stream.concat(registry.view().map(GroupView::groupId), unseen())
                 .sorted()
                 .toList();
@@ -140,6 +131,11 @@ public final class GroupCatalog {
                 view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
                 view.map(GroupView::members).orElse(0),
                 view.flatMap(GroupView::partialTopology)));
+    }
+
+    /** Returns the topology that a client without descriptions has joined with, if there is one. Does not block. */
+    public Optional<PartialTopology> partialTopology(String id) {
+        return registry.view(id).flatMap(GroupView::partialTopology);
     }
 
     /** Returns why the latest description of a group was rejected, if it was. Does not block. */
@@ -200,30 +196,22 @@ public final class GroupCatalog {
     }
 
     /**
-     * Applies a function to the summary of the group's newest description. May block while the description is read.
-     * Returns empty if no description is stored, or if the store is still being read.
+     * Returns the summary of the group's newest description. May block while the description is read. Returns empty if no
+     * description is stored, or if the store is still being read.
      *
-     * @param function function that should return only a small part of the summary, whose memory is not reserved
-     *     afterwards
      * @throws NotAvailableException if the description cannot be read
-     * @throws HeapShareFullException if there is too little memory to read it
      */
-    public <T> Optional<T> withSummary(String id, Function<TopologySummary, T> function) {
-        Optional<GroupSummary> summary = isLoaded() ? summary(id) : Optional.empty();
-        if (summary.isEmpty()) {
-            return Optional.empty();
-        }
-        Optional<TopologySummary> cached = cache.find(cluster, id, summary.get().digest());
-        if (cached.isPresent()) {
-            return cached.map(function);
-        }
-        try (HeapReservation memory = new HeapReservation(cache.share())) {
-            return document(id).map(document -> {
-                TopologySummary created = TopologySummary.of(document, description(document.current(), memory));
-                memory.shrinkTo(created.heapBytes());
-                cache.put(cluster, id, created);
-                return function.apply(created);
-            });
+    public Optional<TopologySummary> topology(String id) {
+        Optional<GroupSummary> stored = isLoaded() ? summary(id) : Optional.empty();
+        return stored.flatMap(known ->
+                cache.find(cluster, id, known.digest()).or(() -> document(id).map(this::summarize)));
+    }
+
+    private TopologySummary summarize(GroupDocument document) {
+        synchronized (READING) {
+            TopologySummary summary = TopologySummary.of(document, description(document.current(), 1));
+            cache.put(cluster, document.groupId(), summary);
+            return summary;
         }
     }
 
@@ -246,21 +234,21 @@ public final class GroupCatalog {
     /**
      * Returns the description of a version. May block while it is decompressed.
      *
-     * @param memory reservation for the description
-     * @throws NotAvailableException if it cannot be decompressed
-     * @throws HeapShareFullException if there is too little memory for it
+     * @param copies memory that the caller's work needs, as a multiple of the description's size
+     * @throws NotAvailableException if it cannot be decompressed, or is too large for the heap
      */
-    public StreamsGroupTopologyDescription description(DescriptionVersion version, HeapReservation memory) {
-        synchronized (READING) {
-            StreamsGroupTopologyDescription description;
-            try {
-                description = version.description();
-            } catch (RuntimeException e) {
-                throw failed(e);
-            }
-            memory.acquire(DescriptionHeapSize.of(description));
-            return description;
+    public StreamsGroupTopologyDescription description(DescriptionVersion version, int copies) {
+        StreamsGroupTopologyDescription description;
+        try {
+            description = version.description();
+        } catch (RuntimeException e) {
+            throw failed(e);
         }
+        if (copies * HeapSize.of(description) > cache.maxDescriptionBytes()) {
+            throw new NotAvailableException(
+                    "The description needs more memory than this request may use. Raise -Xmx.", false);
+        }
+        return description;
     }
 
     private NotAvailableException failed(RuntimeException failure) {

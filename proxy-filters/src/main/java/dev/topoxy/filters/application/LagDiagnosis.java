@@ -132,10 +132,7 @@ final class LagDiagnosis {
         }
         // Consumers update their lag when they ask for records, and the first value after that may be low.
         double waiting = history.highest(MINUTES);
-        double consumed = application
-                .rate(flow ->
-                        flow.direction() == Direction.CONSUMED && flow.topic().equals(topic))
-                .orElse(0);
+        double consumed = application.rate(topic, Direction.CONSUMED).orElse(0);
         if (waiting < SMALL_LAG || waiting < consumed * SHORT_LAG) {
             return;
         }

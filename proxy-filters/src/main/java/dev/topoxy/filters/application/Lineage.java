@@ -1,10 +1,5 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapReservation;
-import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapShareFullException;
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import java.util.ArrayDeque;
@@ -15,27 +10,27 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * The topics that applications read and write, from their stored descriptions and from the metrics of their clients.
  * They are collected once, when they are first needed, because an outage affects many applications at the same time.
  * Not thread-safe.
  */
-final class Lineage implements AutoCloseable {
+final class Lineage {
 
     private static final int MAX_AFFECTED = 20;
 
-    /** Heap size of a topic in the maps, without its name. */
-    private static final int BYTES_PER_TOPIC = 150;
+    /** Limit for the topics of all applications together. With more, some affected applications may be missing. */
+    private static final int MAX_TOPICS = 10_000;
 
     private final GroupCatalog groups;
     private final LiveMetrics metrics;
     private final Collection<String> applications;
-    private final HeapReservation memory = new HeapReservation(HeapShare.of(HeapOwner.ADMIN));
     private final Map<String, Set<String>> topicsByWriter = new HashMap<>();
     private final Map<String, Set<String>> readersByTopic = new HashMap<>();
+    private int topics;
     private boolean isCollected;
 
     /** Creates the lineage of the applications with these names. */
@@ -43,7 +38,6 @@ final class Lineage implements AutoCloseable {
         this.groups = groups;
         this.metrics = metrics;
         this.applications = applications;
-        memory.setHeadroom(2);
     }
 
     /**
@@ -77,29 +71,25 @@ final class Lineage implements AutoCloseable {
             metrics.current(application)
                     .ifPresent(reported ->
                             reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
-            Optional<TopologySummary> unused = groups.withSummary(application, summary -> {
+            groups.topology(application).ifPresent(summary -> {
                 summary.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
                 summary.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
-                return summary;
             });
-        } catch (NotAvailableException | HeapShareFullException e) {
+        } catch (NotAvailableException e) {
             // Without some of its topics, the application may be missing among those that are affected.
         }
     }
 
     private void add(String application, Direction direction, String topic) {
+        if (topics == MAX_TOPICS || !Topic.isValid(topic)) {
+            return;
+        }
         boolean isWritten = direction == Direction.PRODUCED;
         Set<String> known = isWritten
                 ? topicsByWriter.computeIfAbsent(application, first -> new HashSet<>())
                 : readersByTopic.computeIfAbsent(topic, first -> new HashSet<>());
         if (known.add(isWritten ? topic : application)) {
-            memory.acquire(BYTES_PER_TOPIC + HeapSize.of(topic));
+            topics++;
         }
-    }
-
-    /** Releases the memory for the topics. */
-    @Override
-    public void close() {
-        memory.close();
     }
 }

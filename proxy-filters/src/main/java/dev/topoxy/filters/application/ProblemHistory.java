@@ -1,6 +1,5 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.application.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +19,6 @@ record ProblemHistory(List<Entry> entries, Instant time) {
 
     /** Time for which a past event, such as the end of a thread, is reported. */
     private static final Duration EVENT_SHOWN = Duration.ofMinutes(30);
-
-    private static final int BYTES_PER_ENTRY = 300;
 
     ProblemHistory {
         entries = List.copyOf(entries);
@@ -88,17 +85,5 @@ record ProblemHistory(List<Entry> entries, Instant time) {
                         .thenComparing(Problem::kind)
                         .thenComparing(Problem::since))
                 .toList();
-    }
-
-    /** Returns the heap size, in bytes. */
-    long bytes() {
-        return entries.stream()
-                .map(Entry::problem)
-                .mapToLong(problem -> BYTES_PER_ENTRY
-                        + HeapSize.of(problem.subject())
-                        + HeapSize.of(problem.title())
-                        + HeapSize.of(problem.text())
-                        + problem.affects().stream().mapToLong(HeapSize::of).sum())
-                .sum();
     }
 }

@@ -3,7 +3,6 @@ package dev.topoxy.filters.application;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.topology.DescriptionCodec;
-import dev.topoxy.filters.topology.DescriptionHeapSize;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.TopologyNames;
 import java.time.Instant;
@@ -35,8 +34,6 @@ public record TopologySummary(
         List<String> writes,
         List<String> internal,
         List<String> stores) {
-
-    private static final int BYTES = 300;
 
     public TopologySummary {
         reads = List.copyOf(reads);
@@ -75,14 +72,5 @@ public record TopologySummary(
         return Stream.of(reads, writes, internal, stores)
                 .flatMap(List::stream)
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).contains(part));
-    }
-
-    /** Returns the estimated heap size in bytes. */
-    public long heapBytes() {
-        return BYTES
-                + DescriptionHeapSize.names(reads)
-                + DescriptionHeapSize.names(writes)
-                + DescriptionHeapSize.names(internal)
-                + DescriptionHeapSize.names(stores);
     }
 }

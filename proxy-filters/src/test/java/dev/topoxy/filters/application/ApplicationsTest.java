@@ -3,8 +3,6 @@ package dev.topoxy.filters.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.identity.RequestContext;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapReservation;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.fleet.Fleet;
@@ -27,12 +25,14 @@ class ApplicationsTest {
 
     private static final String SHOP = "shop";
 
-    private final HeapShare share = new HeapShare(HeapOwner.ADMIN, 5 << 20);
+    private final HeapShare share = HeapShare.ofBytes(5 << 20);
+    private final HeapShare groupsShare = new HeapShare("groups", 1_000_000, "Members are missing");
+    private final HeapShare telemetryShare = new HeapShare("telemetry", 1_000_000, "Metrics are missing");
     private Instant now = ReportedMetrics.NOW;
     private final GroupRegistry groups = registry();
 
     private GroupRegistry registry() {
-        return new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 1_000_000), this::nanoTime, () -> now);
+        return new GroupRegistry(HeapShare.ofBytes(1_000_000), this::nanoTime, () -> now);
     }
 
     private long nanoTime() {
@@ -49,7 +49,8 @@ class ApplicationsTest {
                 name -> TopologyChanges.REJECT,
                 new TopologySummaryCache(share),
                 () -> now);
-        return new Applications(catalog, Fleet.of(groups), new ReportedMetrics("other"), () -> now);
+        return new Applications(
+                catalog, Fleet.of(groups), new ReportedMetrics("other"), groupsShare, telemetryShare, () -> now);
     }
 
     private void join(String member) {
@@ -77,12 +78,10 @@ class ApplicationsTest {
         join("a");
         Heartbeats.leave(groups, SHOP, "a");
         Applications applications = applications(registry());
-        try (HeapReservation memory = new HeapReservation(share)) {
-            assertThat(applications.list(memory))
-                    .extracting(Applications.Entry::name)
-                    .contains(SHOP)
-                    .allSatisfy(name -> assertThat(applications.find(name)).isPresent());
-        }
+        assertThat(applications.list())
+                .extracting(Applications.Entry::name)
+                .contains(SHOP)
+                .allSatisfy(name -> assertThat(applications.find(name)).isPresent());
     }
 
     @Test
@@ -98,5 +97,34 @@ class ApplicationsTest {
         assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
                 .hasValueSatisfying(reason -> assertThat(reason)
                         .endsWith("Restart them, unless the brokers collect the metrics themselves."));
+    }
+
+    @Test
+    void clients_are_not_blamed_for_metrics_that_did_not_fit_into_the_heap() {
+        Applications applications = applications(groups);
+        join("a");
+        now = now.plusSeconds(31);
+
+        telemetryShare.reject(1);
+
+        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
+                .contains("The heap share for telemetry is full. Metrics are missing. Raise -Xmx.");
+    }
+
+    @Test
+    void an_application_is_not_blamed_for_members_that_did_not_fit_into_the_heap() {
+        Applications withRoom = applications(groups);
+        join("a");
+        now = now.plusSeconds(120);
+        withRoom.diagnose();
+        assertThat(withRoom.problems(SHOP)).extracting(Problem::title).containsExactly("All instances disappeared");
+
+        groupsShare.reject(1);
+        Applications withoutRoom = applications(groups);
+        withoutRoom.diagnose();
+
+        assertThat(withoutRoom.problems(SHOP)).isEmpty();
+        assertThat(withoutRoom.whyNoMetrics(withoutRoom.find(SHOP).orElseThrow()))
+                .isEqualTo(groupsShare.shortage());
     }
 }

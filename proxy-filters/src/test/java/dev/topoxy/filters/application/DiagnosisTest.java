@@ -67,13 +67,13 @@ class DiagnosisTest {
     }
 
     private Problem only(Kind kind) {
-        assertThat(Diagnosis.of(shop())).extracting(Problem::kind).containsExactly(kind);
-        return Diagnosis.of(shop()).get(0);
+        assertThat(Diagnosis.of(shop(), true)).extracting(Problem::kind).containsExactly(kind);
+        return Diagnosis.of(shop(), true).get(0);
     }
 
     @Test
     void a_healthy_application_has_no_problem() {
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @ParameterizedTest
@@ -89,7 +89,7 @@ class DiagnosisTest {
         if (load.equals("night")) {
             metrics.consume(minutesAgo -> 0);
         }
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @Test
@@ -111,7 +111,7 @@ class DiagnosisTest {
     @Test
     void a_lag_that_has_just_disappeared_is_no_problem() {
         metrics.lag(minutesAgo -> minutesAgo == 0 ? 0 : Math.max(0, 118_000 - 27_000 * minutesAgo));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @Test
@@ -139,14 +139,14 @@ class DiagnosisTest {
                 "1_0",
                 OptionalDouble.of(5_000),
                 OptionalDouble.of(500_000)));
-        assertThat(Diagnosis.of(shop())).extracting(Problem::kind).doesNotContain(Kind.NO_PROGRESS);
+        assertThat(Diagnosis.of(shop(), true)).extracting(Problem::kind).doesNotContain(Kind.NO_PROGRESS);
     }
 
     @Test
     void an_application_that_has_stopped_or_just_started_is_not_falling_behind() {
         metrics.lag(minutesAgo -> 5_000);
         metrics.flows.clear();
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     /** As recorded from an application whose processor blocked: it still reports the lag of the time before. */
@@ -179,10 +179,12 @@ class DiagnosisTest {
                 new Rebalance(3, NOW.minusSeconds(50), Cause.LEFT, List.of("m1", "m2"), List.of("shop-0"), List.of()));
         assertThat(only(Kind.NO_PROGRESS).title()).isEqualTo("All threads have left the group");
         metrics.consume(minutesAgo -> 2_700);
-        assertThat(Diagnosis.of(shop())).as("now with the classic protocol").isEmpty();
+        assertThat(Diagnosis.of(shop(), true))
+                .as("now with the classic protocol")
+                .isEmpty();
         metrics.consume(minutesAgo -> 0);
         metrics.processes.clear();
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     /** As recorded from a consumer that needs more than a minute for each poll: its lag rises and falls. */
@@ -194,7 +196,7 @@ class DiagnosisTest {
         assertThat(only(Kind.FALLING_BEHIND).text()).endsWith(" records, the oldest waiting for 4 min 40 s.");
 
         metrics.lag(minutesAgo -> 0);
-        assertThat(Diagnosis.of(shop()))
+        assertThat(Diagnosis.of(shop(), true))
                 .as("records that another application has delayed")
                 .isEmpty();
     }
@@ -212,7 +214,7 @@ class DiagnosisTest {
     void transaction_markers_are_not_mistaken_for_waiting_records() {
         metrics.lag(minutesAgo -> 12);
         metrics.consume(minutesAgo -> 0);
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @Test
@@ -248,7 +250,7 @@ class DiagnosisTest {
         assertThat(only(Kind.RESTORING).title()).isEqualTo("1 of 6 tasks is restoring");
 
         metrics.restore("0_1", 5_500, 7_500, NOW.minusSeconds(85));
-        assertThat(Diagnosis.of(shop()))
+        assertThat(Diagnosis.of(shop(), true))
                 .extracting(Problem::title)
                 .containsExactlyInAnyOrder("1 of 6 tasks is restoring", "Task 0_1 is stuck");
     }
@@ -256,7 +258,7 @@ class DiagnosisTest {
     @Test
     void dropped_records_are_reported_unless_they_are_few() {
         metrics.drop("0_2", 9);
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
         metrics.drop("0_2", 1_204);
         Problem problem = only(Kind.RECORDS_DROPPED);
         assertThat(problem.text()).startsWith("1,204 in the last minute, nearly all by task 0_2.");
@@ -300,7 +302,7 @@ class DiagnosisTest {
         assertThat(problem.text()).contains("Its 2 tasks did not run for 47 s until other members took over.");
 
         rebalances.add(0, joined(8, NOW.minusSeconds(10)));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     /** A proxy that has just started learns of it from others. */
@@ -308,14 +310,14 @@ class DiagnosisTest {
     void an_instance_that_disappeared_long_ago_is_no_longer_reported() {
         rebalances.add(new Rebalance(
                 7, NOW.minus(Duration.ofMinutes(31)), Cause.TIMED_OUT, List.of("m9"), List.of("shop-2"), List.of()));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @Test
     void a_killed_instance_that_restarts_before_its_session_times_out_is_no_problem() {
         rebalances.add(removal(7, Optional.of(NOW.minusSeconds(60))));
         rebalances.add(joined(6, NOW.minusSeconds(95)));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     private static Rebalance ofFirstThread(int number, Cause cause) {
@@ -325,7 +327,7 @@ class DiagnosisTest {
     @Test
     void a_member_that_continues_after_an_outage_of_the_broker_has_not_disappeared() {
         rebalances.add(ofFirstThread(7, Cause.TIMED_OUT));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
 
         members.remove(0);
         assertThat(only(Kind.MEMBER_REMOVED).title()).isEqualTo("shop-0 disappeared");
@@ -345,7 +347,7 @@ class DiagnosisTest {
     void a_member_that_joins_again_replaces_no_other_one() {
         rebalances.add(ofFirstThread(9, Cause.JOINED));
         rebalances.add(ofFirstThread(8, Cause.TIMED_OUT));
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
 
         rebalances.add(removal(7, Optional.of(NOW.minusSeconds(60))));
         assertThat(only(Kind.MEMBER_REMOVED).title()).isEqualTo("shop-2 disappeared");
@@ -361,7 +363,7 @@ class DiagnosisTest {
         for (int spare = 5; spare < 9; spare++) {
             members.add(member("m" + spare, "shop-4"));
         }
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     @Test
@@ -376,7 +378,7 @@ class DiagnosisTest {
                                 OptionalDouble.of(9_000),
                                 flow.bytes())
                         : flow);
-        assertThat(Diagnosis.of(shop())).isEmpty();
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
         StreamThread thread = metrics.threads.get(1);
         metrics.threads.set(
                 1,
@@ -433,7 +435,7 @@ class DiagnosisTest {
     @Test
     void a_problem_is_reported_once_it_has_lasted_and_until_it_has_been_gone_for_a_while() {
         metrics.drop("0_2", 1_204);
-        List<Problem> found = Diagnosis.of(shop());
+        List<Problem> found = Diagnosis.of(shop(), true);
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 120; seconds += 10) {
             history = history.after(found, NOW.plusSeconds(seconds));
@@ -467,7 +469,7 @@ class DiagnosisTest {
     private List<Problem> deadThreads(long count) {
         metrics.processes.set(
                 0, new StreamProcess("p", NOW, State.RUNNING, OptionalLong.of(8), OptionalLong.of(count)));
-        return Diagnosis.of(shop());
+        return Diagnosis.of(shop(), true);
     }
 
     @Test
@@ -497,7 +499,7 @@ class DiagnosisTest {
     @Test
     void an_instance_that_stops_again_after_each_restart_is_reported_all_the_time() {
         metrics.processes.set(0, new StreamProcess("p", NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(1)));
-        List<Problem> stopped = Diagnosis.of(shop());
+        List<Problem> stopped = Diagnosis.of(shop(), true);
         ProblemHistory history = ProblemHistory.NONE;
         for (Instant time = NOW; time.isBefore(NOW.plus(Duration.ofHours(1))); time = time.plusSeconds(600)) {
             history = history.after(stopped, time).after(List.of(), time.plusSeconds(300));

@@ -2,7 +2,6 @@ package dev.topoxy.filters.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -56,30 +55,28 @@ class LineageTest {
     private final Chain chain = new Chain();
     private final GroupCatalog groups = new GroupCatalog(
             "main",
-            new GroupRegistry(HeapShare.of(HeapOwner.GROUPS), System::nanoTime),
+            new GroupRegistry(HeapShare.unlimited(), System::nanoTime),
             Optional.empty(),
             name -> Optional.empty(),
             name -> TopologyChanges.REJECT,
-            new TopologySummaryCache(HeapShare.of(HeapOwner.ADMIN)),
+            new TopologySummaryCache(HeapShare.unlimited()),
             InstantSource.system());
 
     @Test
     void the_nearest_readers_are_affected_first() {
-        try (Lineage lineage = new Lineage(groups, chain, chain.names)) {
-            assertThat(lineage.affectedBy("7")).hasSize(20).startsWith("8", "9", "10");
-            assertThat(lineage.affectedBy("97")).containsExactly("98", "99");
-        }
+        Lineage lineage = new Lineage(groups, chain, chain.names);
+        assertThat(lineage.affectedBy("7")).hasSize(20).startsWith("8", "9", "10");
+        assertThat(lineage.affectedBy("97")).containsExactly("98", "99");
     }
 
     @Test
     void an_outage_of_all_applications_needs_the_topics_of_each_of_them_once() {
-        try (Lineage lineage = new Lineage(groups, chain, chain.names)) {
-            assertThat(chain.requested).isEmpty();
-            for (String name : chain.names) {
-                int readers = 99 - Integer.parseInt(name);
-                assertThat(lineage.affectedBy(name)).hasSize(Math.min(20, readers));
-            }
-            assertThat(chain.requested).isEqualTo(chain.names);
+        Lineage lineage = new Lineage(groups, chain, chain.names);
+        assertThat(chain.requested).isEmpty();
+        for (String name : chain.names) {
+            int readers = 99 - Integer.parseInt(name);
+            assertThat(lineage.affectedBy(name)).hasSize(Math.min(20, readers));
         }
+        assertThat(chain.requested).isEqualTo(chain.names);
     }
 }

@@ -1,0 +1,262 @@
+package dev.topoxy.app.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.application.TopologySummary;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that is known about an application.
+ *
+ * @param shortages effect and fix for each bound on memory that makes the numbers incomplete
+ */
+public record ApplicationDetails(
+        Instant time,
+        @JsonUnwrapped ApplicationSummary summary,
+        List<TopicUse> topics,
+        @Nullable String descriptionRejected,
+        List<NodeLoad> nodes,
+        List<StoreSize> stores,
+        List<TaskState> taskStates,
+        List<MemberState> members,
+        List<RebalanceEntry> rebalances,
+        @Nullable NewVersion deployment,
+        @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
+
+    static ApplicationDetails of(Applications cluster, Application application, Instant time, List<String> shortages) {
+        String name = application.name();
+        return new ApplicationDetails(
+                time,
+                ApplicationSummary.of(cluster, application),
+                TopicUse.all(application, new SummaryReader(cluster.groups()).read(name)),
+                cluster.groups().rejection(name).orElse(null),
+                NodeLoad.all(application),
+                StoreSize.all(application),
+                TaskState.all(application, cluster.problems(name)),
+                MemberState.all(application),
+                application.membership().rebalances().stream()
+                        .map(each -> RebalanceEntry.of(application, each))
+                        .toList(),
+                application
+                        .deployment()
+                        .map(each -> NewVersion.of(cluster, application, each))
+                        .orElse(null),
+                shortages);
+    }
+
+    record PartitionLag(int partition, long lag, @Nullable String task, String member) {}
+
+    record TopicUse(
+            String topic,
+            String kind,
+            @Nullable Double inPerSecond,
+            @Nullable Double outPerSecond,
+            @Nullable Long lag,
+            @Nullable Long lagPerMinute,
+            List<PartitionLag> partitions) {
+
+        static List<TopicUse> all(Application application, Optional<TopologySummary> description) {
+            SortedMap<String, String> kinds = new TreeMap<>();
+            for (Flow flow : application.metrics().flows()) {
+                boolean input = flow.direction() == Direction.CONSUMED || "input".equals(kinds.get(flow.topic()));
+                kinds.put(flow.topic(), application.isInternal(flow.topic()) ? "internal" : input ? "input" : "output");
+            }
+            application.metrics().lags().forEach(lag -> kinds.putIfAbsent(lag.topic(), "input"));
+            description.ifPresent(known -> {
+                known.writes().forEach(topic -> kinds.putIfAbsent(topic, "output"));
+                known.reads().forEach(topic -> kinds.put(topic, "input"));
+                known.internal().forEach(topic -> kinds.put(topic, "internal"));
+            });
+            return kinds.entrySet().stream()
+                    .map(each -> of(application, each.getKey(), each.getValue()))
+                    .toList();
+        }
+
+        private static TopicUse of(Application application, String topic, String kind) {
+            List<PartitionLag> partitions = application.metrics().lags().stream()
+                    .filter(lag -> lag.topic().equals(topic))
+                    .sorted(Comparator.comparingInt(Lag::partition))
+                    .map(lag -> new PartitionLag(
+                            lag.partition(),
+                            lag.records(),
+                            application.taskOf(topic, lag.partition()).orElse(null),
+                            lag.memberId()))
+                    .toList();
+            return new TopicUse(
+                    topic,
+                    kind,
+                    Numbers.rounded(application.rate(topic, Direction.CONSUMED)),
+                    Numbers.rounded(application.rate(topic, Direction.PRODUCED)),
+                    partitions.isEmpty()
+                            ? null
+                            : partitions.stream().mapToLong(PartitionLag::lag).sum(),
+                    Numbers.whole(application.lagPerMinute(topic)),
+                    partitions);
+        }
+    }
+
+    record NodeLoad(
+            String node,
+            @Nullable Double recordsPerSecond,
+            @Nullable Long latencyMs,
+            @Nullable Long maxLatencyMs) {
+
+        static List<NodeLoad> all(Application application) {
+            Map<String, List<Latency>> latencies = application.metrics().latencies().stream()
+                    .collect(Collectors.groupingBy(Latency::node, TreeMap::new, Collectors.toList()));
+            application.metrics().flows().forEach(flow -> latencies.putIfAbsent(flow.node(), List.of()));
+            latencies.remove("");
+            return latencies.entrySet().stream()
+                    .map(node -> new NodeLoad(
+                            node.getKey(),
+                            Numbers.rounded(application.rate(flow -> flow.node().equals(node.getKey()))),
+                            Numbers.whole(node.getValue().stream()
+                                    .mapToDouble(Latency::average)
+                                    .max()),
+                            Numbers.whole(node.getValue().stream()
+                                    .mapToDouble(Latency::max)
+                                    .max())))
+                    .toList();
+        }
+    }
+
+    record StoreSize(String store, long keys) {
+
+        static List<StoreSize> all(Application application) {
+            Map<String, Long> keys = new TreeMap<>();
+            application.metrics().stores().forEach(store -> keys.merge(store.store(), store.keys(), Long::sum));
+            return keys.entrySet().stream()
+                    .map(store -> new StoreSize(store.getKey(), store.getValue()))
+                    .toList();
+        }
+    }
+
+    record TaskState(
+            String task,
+            String state,
+            @Nullable String member,
+            @Nullable Long remaining,
+            @Nullable Double progress,
+            @Nullable Long dropped) {
+
+        static List<TaskState> all(Application application, List<Problem> problems) {
+            Map<String, Task> restoring = application.restoringTasks();
+            Map<String, String> states = new HashMap<>();
+            restoring.keySet().forEach(task -> states.put(task, "restoring"));
+            problems.stream()
+                    .filter(problem -> problem.kind() == Problem.Kind.RESTORE_STUCK)
+                    .forEach(problem -> states.replace(problem.subject(), "stuck"));
+            application.waitingTasks().forEach(task -> states.put(task, "stopped"));
+            Map<String, Long> dropped = new HashMap<>();
+            for (Task task : application.metrics().tasks()) {
+                task.dropped().ifPresent(records -> dropped.putIfAbsent(task.task(), records));
+            }
+            List<TaskState> tasks = new ArrayList<>();
+            application.activeTasks().forEach((id, member) -> {
+                Task restored = restoring.get(id);
+                tasks.add(new TaskState(
+                        id,
+                        states.getOrDefault(id, "running"),
+                        member.isEmpty() ? null : member,
+                        restored == null ? null : restored.restoreRemaining().orElse(0),
+                        restored == null ? null : progress(restored),
+                        dropped.get(id)));
+            });
+            return tasks;
+        }
+
+        /** Returns the restored part of a task. Rounds down, so that it is 1 only when nothing is left. */
+        private static @Nullable Double progress(Task task) {
+            double highest = task.restoreHighest().orElse(0);
+            return highest <= 0
+                    ? null
+                    : Math.floor(100 * (highest - task.restoreRemaining().orElse(0)) / highest) / 100;
+        }
+    }
+
+    record Pause(List<String> tasks, Instant from, @Nullable Instant to, String reason) {}
+
+    /**
+     * A rebalance, with a sentence that says what happened.
+     *
+     * @param standstills the interruptions again, under the name that the API has documented first
+     */
+    public record RebalanceEntry(
+            int number,
+            Instant time,
+            String cause,
+            List<String> members,
+            List<String> instances,
+            String text,
+            int tasksMoved,
+            List<Pause> interruptions,
+            List<Pause> standstills) {
+
+        static RebalanceEntry of(Application application, Rebalance rebalance) {
+            List<Pause> pauses = rebalance.interruptions().stream()
+                    .map(each ->
+                            new Pause(each.tasks(), each.from(), each.to().orElse(null), Records.word(each.reason())))
+                    .toList();
+            return new RebalanceEntry(
+                    rebalance.number(),
+                    rebalance.time(),
+                    Records.word(rebalance.cause()),
+                    rebalance.members(),
+                    rebalance.instances(),
+                    application.describe(rebalance),
+                    rebalance.tasksMoved(),
+                    pauses,
+                    pauses);
+        }
+    }
+
+    record NewVersion(
+            @JsonUnwrapped ApplicationList.NewVersion summary,
+            List<String> oldMembers,
+            List<String> newMembers,
+            @Nullable Boolean allowed,
+            boolean described,
+            @Nullable String digest,
+            @Nullable String reason,
+            Diff.@Nullable Loss rejection,
+            List<Diff.Effect> consequences) {
+
+        static NewVersion of(Applications cluster, Application application, Deployment deployment) {
+            return new NewVersion(
+                    ApplicationList.NewVersion.of(cluster, deployment),
+                    deployment.oldMembers(),
+                    deployment.newMembers().stream()
+                            .map(Deployment.NewMember::memberId)
+                            .toList(),
+                    deployment.allowed().orElse(null),
+                    deployment.description().isPresent(),
+                    deployment.description().map(DescriptionVersion::digest).orElse(null),
+                    deployment.reason().orElse(null),
+                    application.rejection().map(Diff.Loss::of).orElse(null),
+                    deployment.consequences().stream().map(Diff.Effect::of).toList());
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package dev.topoxy.app.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.deploy.Deployment;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of the applications of a cluster, most urgent first.
+ *
+ * @param complete whether the description store has been read
+ * @param counts number of applications with each status
+ * @param shortages effect and fix for each bound on memory that makes the numbers incomplete
+ */
+public record ApplicationList(
+        Instant time,
+        String cluster,
+        int total,
+        boolean complete,
+        Map<String, Integer> counts,
+        List<Item> applications,
+        @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
+
+    /** An application in the list. */
+    public record Item(
+            @JsonUnwrapped ApplicationSummary summary,
+            @Nullable NewVersion deployment) {
+
+        static Item of(Applications cluster, Application application) {
+            return new Item(
+                    ApplicationSummary.of(cluster, application),
+                    application
+                            .deployment()
+                            .map(each -> NewVersion.of(cluster, each))
+                            .orElse(null));
+        }
+    }
+
+    record NewVersion(String state, @Nullable Integer version, Instant since, Instant deadline) {
+
+        static NewVersion of(Applications cluster, Deployment deployment) {
+            return new NewVersion(
+                    Records.word(deployment.state()),
+                    cluster.groups()
+                            .summary(deployment.groupId())
+                            .map(stored -> stored.versions() + 1)
+                            .orElse(null),
+                    deployment.since(),
+                    deployment.deadline());
+        }
+    }
+}

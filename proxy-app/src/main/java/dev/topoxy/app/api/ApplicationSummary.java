@@ -1,0 +1,98 @@
+package dev.topoxy.app.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.application.Series;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The properties of an application that both lists and details show. */
+public record ApplicationSummary(
+        String application,
+        String status,
+        List<Finding> problems,
+        @Nullable Double recordsInPerSecond,
+        @Nullable Double recordsOutPerSecond,
+        @Nullable Long lag,
+        @Nullable Long oldestRecordMs,
+        @Nullable Long lagPerMinute,
+        @Nullable TaskCount tasks,
+        Instances instances,
+        boolean partial,
+        @Nullable String noMetrics,
+        @Nullable Version version,
+        @Nullable List<@Nullable Long> lagHistory) {
+
+    /** The number of active tasks. */
+    public record TaskCount(long running, int total) {}
+
+    record Instances(int seen, @Nullable Integer total) {}
+
+    record Version(int number, Instant storedAt) {}
+
+    /** A problem of the application. */
+    public record Finding(
+            String kind,
+            String severity,
+            String title,
+            String text,
+            Instant since,
+            @Nullable String topic,
+            @Nullable Integer partition,
+            @Nullable String task,
+            @Nullable String member,
+            @JsonInclude(Include.NON_EMPTY) List<String> affects) {
+
+        static Finding of(Problem problem) {
+            return new Finding(
+                    Records.word(problem.kind()),
+                    Records.word(problem.kind().severity()),
+                    problem.title(),
+                    problem.text(),
+                    problem.since(),
+                    problem.topic().orElse(null),
+                    Numbers.boxed(problem.partition()),
+                    problem.task().orElse(null),
+                    problem.member().orElse(null),
+                    problem.affects());
+        }
+    }
+
+    static ApplicationSummary of(Applications cluster, Application application) {
+        Set<String> tasks = application.activeTasks().keySet();
+        Set<String> notRunning = new HashSet<>(application.waitingTasks());
+        notRunning.addAll(application.restoringTasks().keySet());
+        long running = tasks.stream().filter(task -> !notRunning.contains(task)).count();
+        return new ApplicationSummary(
+                application.name(),
+                Records.word(cluster.status(application)),
+                cluster.problems(application.name()).stream().map(Finding::of).toList(),
+                Numbers.rounded(application.recordsPerSecond(Direction.CONSUMED)),
+                Numbers.rounded(application.recordsPerSecond(Direction.PRODUCED)),
+                application.lag().isPresent() ? application.lag().getAsLong() : null,
+                Numbers.whole(application.oldestRecord()),
+                Numbers.whole(application.lagPerMinute()),
+                tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
+                new Instances(
+                        application.instances(),
+                        Numbers.boxed(application.membership().processes())),
+                application.isPartial(),
+                cluster.whyNoMetrics(application).orElse(null),
+                cluster.groups()
+                        .summary(application.name())
+                        .map(stored -> new Version(stored.versions(), stored.storedAt()))
+                        .orElse(null),
+                application
+                        .history()
+                        .map(history -> new Series(history.lag(), history.interval()).lastHour())
+                        .orElse(null));
+    }
+}

@@ -1,0 +1,36 @@
+package dev.topoxy.app.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.DescriptionState;
+import dev.topoxy.filters.application.GroupCatalog;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The clusters of a proxy.
+ *
+ * @param shortages effect and fix for each bound on memory that has been reached
+ */
+public record ClusterList(
+        List<Item> clusters, @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
+
+    /**
+     * A cluster.
+     *
+     * @param loaded whether its description store has been read
+     * @param groups number of groups in each state
+     */
+    public record Item(String cluster, boolean loaded, boolean showsDescriptions, Map<String, Integer> groups) {
+
+        static Item of(GroupCatalog cluster) {
+            Map<String, Integer> groups = new LinkedHashMap<>();
+            Arrays.stream(DescriptionState.values()).forEach(state -> groups.put(Records.word(state), 0));
+            cluster.counts().forEach((state, count) -> groups.put(Records.word(state), count));
+            return new Item(cluster.cluster(), cluster.isLoaded(), cluster.hasHistory(), groups);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.http.AdminRequest;
+import dev.topoxy.app.http.HttpException;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.Group;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the cluster, group and version that a request names. Responds with status 404 if there is no match. */
+record Clusters(List<Applications> all) {
+
+    static final String PATH = "/api/v1/clusters";
+    static final String CLUSTER = PATH + "/{cluster}";
+    static final String GROUP = CLUSTER + "/groups/{group}";
+
+    private static final String NO_TOPOLOGY =
+            "No topology of this group is known. Only applications with group.protocol=streams send theirs.";
+
+    Applications applications(AdminRequest request) {
+        return all.stream()
+                .filter(cluster -> cluster.groups().cluster().equals(request.argument("cluster")))
+                .findFirst()
+                .orElseThrow(() -> HttpException.notFound(
+                        "There is no such cluster, or topology descriptions and telemetry are disabled for it."));
+    }
+
+    GroupCatalog groups(AdminRequest request) {
+        return applications(request).groups();
+    }
+
+    /** Returns the stored descriptions of the group in the path. */
+    GroupDocument document(AdminRequest request) {
+        return document(request, request.argument("group"));
+    }
+
+    GroupDocument document(AdminRequest request, String group) {
+        GroupCatalog cluster = groups(request);
+        return cluster.document(group)
+                .orElseThrow(() -> HttpException.notFound(
+                        cluster.group(group).map(Clusters::reason).orElse(NO_TOPOLOGY)));
+    }
+
+    /** Returns the reason why there is no description of a group, as a sentence. */
+    static String reason(Group group) {
+        return "No description is stored: " + group.reason() + (group.reason().endsWith(".") ? "" : ".");
+    }
+
+    /**
+     * Returns the version that a parameter names, or empty if the parameter is absent. Its value is the id of a version,
+     * its {@link #number}, or the digest of a rejected version. The number after the newest version stands for the one
+     * that waits to be deployed.
+     */
+    Optional<DescriptionVersion> version(AdminRequest request, String parameter, GroupDocument document) {
+        return request.parameter(parameter)
+                .map(id -> document.versions().stream()
+                        .filter(version -> version.id().toString().equals(id)
+                                || Integer.toString(number(document, version)).equals(id))
+                        .findFirst()
+                        .or(() -> document.rejected().stream()
+                                .map(RejectedVersion::version)
+                                .filter(version -> version.digest().equals(id))
+                                .findFirst())
+                        .or(() -> groups(request)
+                                .deployment(document.groupId())
+                                .filter(waiting -> Integer.toString(
+                                                document.versions().size() + 1)
+                                        .equals(id))
+                                .flatMap(Deployment::description))
+                        .orElseThrow(
+                                () -> HttpException.notFound("The group has no description with this id or number.")));
+    }
+
+    /** Returns the number of a version that has run. The oldest one in the history has the number 1. */
+    static int number(GroupDocument document, DescriptionVersion version) {
+        return document.versions().size() - document.versions().indexOf(version);
+    }
+
+    /** Returns a string that identifies a version. */
+    static String tag(DescriptionVersion version) {
+        return version.id() + "-" + version.digest() + "-" + version.storedAt().toEpochMilli();
+    }
+}

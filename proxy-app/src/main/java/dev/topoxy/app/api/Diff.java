@@ -1,0 +1,101 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.NameChanges;
+import dev.topoxy.filters.topology.diff.NodeChanges;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeChange;
+import dev.topoxy.filters.topology.diff.NodeChanges.NodeRef;
+import dev.topoxy.filters.topology.diff.Rejection;
+import dev.topoxy.filters.topology.diff.ResourceChanges;
+import dev.topoxy.filters.topology.diff.SubtopologyDiff;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The differences between two descriptions, and their consequences. */
+record Diff(
+        GroupHistory.Version from,
+        GroupHistory.Version to,
+        boolean same,
+        List<String> consequences,
+        List<Effect> consequenceDetails,
+        @Nullable Loss rejection,
+        List<Subtopology> subtopologies,
+        Resources resources,
+        Names globalStores,
+        String text) {
+
+    static Diff of(String applicationId, TopologyDiff diff, DescriptionVersion from, DescriptionVersion to) {
+        ResourceChanges resources = diff.resources();
+        return new Diff(
+                GroupHistory.Version.of(from),
+                GroupHistory.Version.of(to),
+                diff.isEmpty(),
+                diff.consequences().stream().map(Consequence::sentence).toList(),
+                diff.consequences().stream().map(Effect::of).toList(),
+                Rejection.of(applicationId, diff.consequences()).map(Loss::of).orElse(null),
+                diff.subtopologies().stream()
+                        .filter(each -> !each.isEmpty())
+                        .map(Subtopology::of)
+                        .toList(),
+                new Resources(
+                        Names.of(resources.stores()),
+                        Names.of(resources.sourceTopics()),
+                        Names.of(resources.sinkTopics()),
+                        Names.of(resources.internalTopics())),
+                Names.of(diff.globalStores()),
+                diff.toString());
+    }
+
+    record Effect(String severity, String title, String text, List<String> storesLosingState, List<String> topics) {
+
+        static Effect of(Consequence each) {
+            return new Effect(
+                    each.severity().level(), each.title(), each.text(), each.storesLosingState(), each.topics());
+        }
+    }
+
+    record Loss(String cause, String fix, List<String> items) {
+
+        static Loss of(Rejection rejection) {
+            return new Loss(rejection.cause(), rejection.fix(), rejection.items());
+        }
+    }
+
+    record Subtopology(
+            @Nullable String before,
+            @Nullable String after,
+            List<String> added,
+            List<String> removed,
+            List<String> changed,
+            List<Renaming> moved) {
+
+        static Subtopology of(SubtopologyDiff subtopology) {
+            NodeChanges nodes = subtopology.nodes();
+            return new Subtopology(
+                    subtopology.before().orElse(null),
+                    subtopology.after().orElse(null),
+                    nodes.added().stream().map(NodeRef::name).toList(),
+                    nodes.removed().stream().map(NodeRef::name).toList(),
+                    nodes.changed().stream().map(NodeChange::after).toList(),
+                    nodes.moved().stream()
+                            .map(move -> new Renaming(move.before(), move.after()))
+                            .toList());
+        }
+    }
+
+    record Resources(Names stores, Names sourceTopics, Names sinkTopics, Names internalTopics) {}
+
+    record Renaming(String before, String after) {}
+
+    record Names(List<String> added, List<String> removed, List<Renaming> renamed) {
+
+        static Names of(NameChanges names) {
+            List<Renaming> renamed = names.renamed().stream()
+                    .map(name -> new Renaming(name.before(), name.after()))
+                    .toList();
+            return new Names(names.added(), names.removed(), renamed);
+        }
+    }
+}

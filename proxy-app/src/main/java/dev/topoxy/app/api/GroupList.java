@@ -1,0 +1,18 @@
+package dev.topoxy.app.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import java.util.List;
+
+/**
+ * One page of the groups of a cluster.
+ *
+ * @param skipped number of descriptions that a search could not read
+ * @param shortages effect and fix for each bound on memory that has been reached
+ */
+public record GroupList(
+        int total,
+        int offset,
+        int skipped,
+        List<GroupState> groups,
+        @JsonInclude(Include.NON_EMPTY) List<String> shortages) {}

@@ -1,0 +1,29 @@
+package dev.topoxy.app.api;
+
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** Rounds the numbers of responses. A number that is unknown becomes null. */
+final class Numbers {
+
+    private Numbers() {}
+
+    /**
+     * Returns a rate or duration with one decimal, which is enough and does not change all the time. Very low rates keep
+     * more decimals, because they are not 0.
+     */
+    static @Nullable Double rounded(OptionalDouble value) {
+        double exact = value.orElse(Double.NaN);
+        double factor = exact < 0.05 ? 1_000 : 10;
+        return Double.isFinite(exact) ? Math.round(exact * factor) / factor : null;
+    }
+
+    static @Nullable Long whole(OptionalDouble value) {
+        return value.isPresent() ? Math.round(value.getAsDouble()) : null;
+    }
+
+    static @Nullable Integer boxed(OptionalInt value) {
+        return value.isPresent() ? value.getAsInt() : null;
+    }
+}
