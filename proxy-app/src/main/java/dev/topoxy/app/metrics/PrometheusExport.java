@@ -5,12 +5,12 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -28,23 +28,10 @@ public final class PrometheusExport {
 
     private PrometheusExport() {}
 
-    /** Returns the values of one metric for a group, by their labels. */
+    /** Returns the values of one metric for a group, by the text of their other labels. */
     @FunctionalInterface
     private interface Values {
-        Map<Labels, Double> of(LiveMetrics live, String group);
-    }
-
-    /** Names and values of the labels that differ within a group. */
-    private record Labels(List<String> namesAndValues) implements Comparable<Labels> {
-
-        static Labels of(String... namesAndValues) {
-            return new Labels(List.of(namesAndValues));
-        }
-
-        @Override
-        public int compareTo(Labels other) {
-            return String.join("\n", namesAndValues).compareTo(String.join("\n", other.namesAndValues));
-        }
+        Map<String, Double> of(LiveMetrics live, String group);
     }
 
     /** A metric in the export. */
@@ -69,13 +56,13 @@ public final class PrometheusExport {
         LAG(
                 "lag_records",
                 "Records in a topic that the application has not read yet.",
-                sum(ApplicationMetrics::lags, lag -> Labels.of("topic", lag.topic()), lag -> lag.records())),
+                sum(ApplicationMetrics::lags, lag -> label("topic", lag.topic()), lag -> lag.records())),
         LATENCY(
                 "latency_seconds",
                 "Longest time from the timestamp of a record until a node has processed it, during the last minute.",
                 merged(
                         ApplicationMetrics::latencies,
-                        latency -> Labels.of("node", latency.node()),
+                        latency -> label("node", latency.node()),
                         latency -> latency.max() / MILLIS_PER_SECOND,
                         Math::max)),
         RESTORE_REMAINING(
@@ -83,19 +70,19 @@ public final class PrometheusExport {
                 "Records that are left to restore in all tasks.",
                 sum(
                         ApplicationMetrics::tasks,
-                        task -> Labels.of(),
+                        task -> "",
                         task -> task.restoreRemaining().orElse(0))),
         DROPPED(
                 "dropped_records_per_minute",
                 "Records that were dropped during the last minute.",
                 sum(
                         ApplicationMetrics::tasks,
-                        task -> Labels.of(),
+                        task -> "",
                         task -> task.droppedPerMinute().orElse(0))),
         STORE_KEYS(
                 "store_keys",
                 "Estimated number of keys in a state store, without its standby copies.",
-                sum(ApplicationMetrics::stores, store -> Labels.of("store", store.store()), store -> store.keys())),
+                sum(ApplicationMetrics::stores, store -> label("store", store.store()), store -> store.keys())),
         THREADS(
                 "threads",
                 "Stream threads by state.",
@@ -103,7 +90,7 @@ public final class PrometheusExport {
                         metrics -> metrics.threads().stream()
                                 .flatMap(thread -> thread.state().stream())
                                 .toList(),
-                        state -> Labels.of("state", state.name().toLowerCase(Locale.ROOT)),
+                        state -> label("state", state.name().toLowerCase(Locale.ROOT)),
                         state -> 1));
 
         private final String metric;
@@ -122,11 +109,11 @@ public final class PrometheusExport {
 
         private static Values totals(Direction direction, ToLongFunction<ApplicationMetrics.Total> value) {
             return (live, group) -> {
-                Map<Labels, Double> values = new TreeMap<>();
+                Map<String, Double> values = new TreeMap<>();
                 for (ApplicationMetrics.Total total : live.totals(group)) {
                     if (total.direction() == direction) {
                         values.merge(
-                                Labels.of("topic", total.topic(), "node", total.node()),
+                                label("topic", total.topic()) + label("node", total.node()),
                                 (double) value.applyAsLong(total),
                                 Double::sum);
                     }
@@ -136,17 +123,17 @@ public final class PrometheusExport {
         }
 
         private static <T> Values sum(
-                Function<ApplicationMetrics, List<T>> items, Function<T, Labels> labels, ToDoubleFunction<T> value) {
+                Function<ApplicationMetrics, List<T>> items, Function<T, String> labels, ToDoubleFunction<T> value) {
             return merged(items, labels, value, Double::sum);
         }
 
         private static <T> Values merged(
                 Function<ApplicationMetrics, List<T>> items,
-                Function<T, Labels> labels,
+                Function<T, String> labels,
                 ToDoubleFunction<T> value,
                 BinaryOperator<Double> merge) {
             return (live, group) -> {
-                Map<Labels, Double> values = new TreeMap<>();
+                Map<String, Double> values = new TreeMap<>();
                 live.receivedHere(group)
                         .ifPresent(metrics -> items.apply(metrics)
                                 .forEach(item -> values.merge(labels.apply(item), value.applyAsDouble(item), merge)));
@@ -162,25 +149,20 @@ public final class PrometheusExport {
             out.append("# HELP " + family.metric + " " + family.help + "\n");
             out.append("# TYPE " + family.metric + " " + type + "\n");
             for (Applications cluster : clusters) {
-                List<String> groups = new ArrayList<>(cluster.metrics().groupIdsForExport());
-                groups.sort(null);
-                for (String group : groups) {
+                for (String group : new TreeSet<>(cluster.metrics().groupIdsForExport())) {
+                    String series = family.metric + "{cluster=\""
+                            + escaped(cluster.groups().cluster()) + '"' + label("group", group);
                     family.values
                             .of(cluster.metrics(), group)
-                            .forEach((labels, value) ->
-                                    write(family, cluster.groups().cluster(), group, labels, value, out));
+                            .forEach((labels, value) -> out.append(series + labels + "} " + value + "\n"));
                 }
             }
         }
     }
 
-    private static void write(
-            Family family, String cluster, String group, Labels labels, double value, PrintWriter out) {
-        out.append(family.metric + "{cluster=\"" + escaped(cluster) + "\",group=\"" + escaped(group) + '"');
-        for (int i = 0; i < labels.namesAndValues.size(); i += 2) {
-            out.append("," + labels.namesAndValues.get(i) + "=\"" + escaped(labels.namesAndValues.get(i + 1)) + '"');
-        }
-        out.append("} " + value + "\n");
+    /** Returns a label that follows another one. */
+    private static String label(String name, String value) {
+        return "," + name + "=\"" + escaped(value) + '"';
     }
 
     private static String escaped(String value) {
