@@ -3,7 +3,6 @@ package dev.topoxy.admin;
 import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.testkit.FreePorts;
@@ -91,7 +90,7 @@ class AdminMemoryIT {
     }
 
     private static void store(Path directory) throws Exception {
-        try (FileTopologyStore store = new FileTopologyStore(HeapShare.of(HeapOwner.STORE))) {
+        try (FileTopologyStore store = new FileTopologyStore(HeapShare.unlimited())) {
             store.configure(Map.of(FileTopologyStore.DIRECTORY, directory.toString()));
             for (int group = 0; group < GROUPS; group++) {
                 for (int version = 0; version < (group == 0 ? 2 : 1); version++) {
