@@ -50,9 +50,8 @@ class HostileClientsIT {
     /** Large requests wait for memory, and all other requests are rejected with a retriable error. */
     @Test
     void full_heap_shares_cause_retriable_errors_and_are_released_afterwards() throws Exception {
-        // The order matters: the first attack needs room in the store for the descriptions that it reads.
         Map<String, Attack> attackByShare = new LinkedHashMap<>();
-        attackByShare.put("admin", Attack.named("drawings"));
+        attackByShare.put("admin", Attack.named("slow-admin-requests"));
         attackByShare.put("store", Attack.named("large-descriptions"));
         attackByShare.put("telemetry", Attack.named("many-metrics"));
         attackByShare.put("groups", Attack.named("long-names"));
@@ -65,8 +64,9 @@ class HostileClientsIT {
 
         siege("full-shares", LASTING_METRICS).run(target -> {
             Attacks attacks = new Attacks(target);
-            Attack describeAll = Attack.named("describe-all");
-            attacks.run(describeAll);
+            // These come first, because they need room in the store for the descriptions that they read.
+            List<Attack> readers = List.of(Attack.named("drawings"), Attack.named("describe-all"));
+            readers.forEach(attacks::run);
             attackByShare.forEach((share, attack) -> Awaitility.await("the heap share " + share + " is full")
                     .atMost(Duration.ofMinutes(4))
                     .until(() -> {
@@ -79,7 +79,7 @@ class HostileClientsIT {
                 before.put(share, timesFull(target, share));
             }
             List<Attack> together = new ArrayList<>(attackByShare.values());
-            together.add(describeAll);
+            together.addAll(readers);
             Awaitility.await("all shares are full again while all attacks run together")
                     .atMost(Duration.ofMinutes(4))
                     .untilAsserted(() -> {
