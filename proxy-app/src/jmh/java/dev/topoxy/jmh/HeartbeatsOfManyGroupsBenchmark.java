@@ -2,10 +2,11 @@ package dev.topoxy.jmh;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.plugin.DescriptionServices;
 import dev.topoxy.filters.description.plugin.PluginListener;
-import dev.topoxy.filters.description.plugin.PluginLoader;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.ManyGroups;
@@ -82,7 +83,14 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 ManyGroups.write(directory, document);
             }
         }
-        TopologyDescriptionService service = PluginLoader.load("main", "127.0.0.1:1", settings(), PluginListener.NONE);
+        TopologyDescriptionService service = DescriptionServices.open(
+                "main",
+                "127.0.0.1:1",
+                settings(),
+                Optional.empty(),
+                PluginListener.NONE,
+                HeapShare.unlimited(),
+                HeapShare.unlimited());
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);

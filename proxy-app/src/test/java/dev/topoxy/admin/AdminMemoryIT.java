@@ -94,8 +94,7 @@ class AdminMemoryIT {
             store.configure(Map.of(FileTopologyStore.DIRECTORY, directory.toString()));
             for (int group = 0; group < GROUPS; group++) {
                 for (int version = 0; version < (group == 0 ? 2 : 1); version++) {
-                    store.setTopology(
-                                    ANONYMOUS_PUSH, "large-" + group, new Uuid(1, 10 * group + version), large(version))
+                    store.add(ANONYMOUS_PUSH, "large-" + group, new Uuid(1, 10 * group + version), large(version))
                             .get();
                 }
             }

@@ -3,6 +3,7 @@ package dev.topoxy.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.testkit.RandomTopology;
@@ -82,7 +83,8 @@ class LargeTopologyIT {
 
     private static Path storeTopologies() throws IOException {
         Path files = Files.createDirectory(directory.resolve("store"));
-        HistoryStore store = BuiltInStores.create(BuiltInStores.FILE, NO_BROKER).orElseThrow();
+        HistoryStore store = BuiltInStores.create(BuiltInStores.FILE, NO_BROKER, HeapShare.unlimited())
+                .orElseThrow();
         try {
             store.configure(Map.of("directory", files.toString()));
             StoreContents.add(store, "joins", RandomTopology.of(1, 195));

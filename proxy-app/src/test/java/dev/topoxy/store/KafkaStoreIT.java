@@ -114,7 +114,7 @@ class KafkaStoreIT {
                     .hasMessageMatching(
                             ".*takes \\d{5} bytes in the store, more than max.message.bytes \\(20000\\) of topic"
                                     + " store-small allows.*");
-            assertThat(store.requestsPush("large", FIRST)).isFalse();
+            assertThat(store.knows("large")).isFalse();
             store.push("small", FIRST, description("p", 5));
             assertThat(store.get("small", FIRST)).isPresent();
         }

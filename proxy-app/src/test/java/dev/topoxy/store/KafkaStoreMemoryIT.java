@@ -4,7 +4,6 @@ import static dev.topoxy.store.StoreUnderTest.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
@@ -156,7 +155,7 @@ class KafkaStoreMemoryIT {
     @Test
     void groups_that_exceed_the_memory_are_not_overwritten_and_are_loaded_when_memory_is_free() throws Exception {
         int groups = 150;
-        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 50_000);
+        HeapShare smallShare = HeapShare.ofBytes(50_000);
         try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), "store-little")) {
             for (int from = 0; from < groups; from += 25) {
                 CompletableFuture<?>[] pushes = IntStream.range(from, from + 25)
@@ -202,7 +201,7 @@ class KafkaStoreMemoryIT {
     void a_description_is_requested_again_after_the_topic_has_deleted_it() throws Exception {
         String topic = "store-retention";
         Map<String, String> configs = Map.of("cleanup.policy", "compact,delete");
-        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 2_000);
+        HeapShare smallShare = HeapShare.ofBytes(2_000);
         try (Admin admin = cluster.admin()) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
                     .all()

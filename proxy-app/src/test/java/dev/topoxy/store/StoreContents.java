@@ -23,7 +23,7 @@ public final class StoreContents {
 
     /** Stores the description of a topology. */
     public static void add(HistoryStore store, String group, Topology topology) {
-        store.setTopology(StoreUnderTest.CLIENT, group, Uuid.randomUuid(), Described.pushed(topology.describe()))
+        store.add(StoreUnderTest.CLIENT, group, Uuid.randomUuid(), Described.pushed(topology.describe()))
                 .join();
     }
 
@@ -42,7 +42,7 @@ public final class StoreContents {
         List<CompletableFuture<Void>> pushes = new ArrayList<>();
         for (int i = 0; i < groups; i++) {
             String group = "com.example.department.application-" + i;
-            pushes.add(store.setTopology(
+            pushes.add(store.add(
                     StoreUnderTest.CLIENT,
                     group,
                     new Uuid(i + 1, 1),

@@ -1,7 +1,6 @@
 package dev.topoxy.store;
 
 import dev.topoxy.core.identity.RequestContext;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.RejectedVersion;
@@ -50,7 +49,7 @@ final class StoreUnderTest implements AutoCloseable {
 
     /** Opens a store with this topic. Additional settings are pairs of names and values. */
     static StoreUnderTest open(String bootstrap, String topic, String... settings) {
-        return open(HeapShare.of(HeapOwner.STORE), bootstrap, topic, settings);
+        return open(HeapShare.unlimited(), bootstrap, topic, settings);
     }
 
     /** Opens a store with another heap share. */
@@ -70,7 +69,7 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     CompletableFuture<Void> pushAsync(String group, Uuid id, StreamsGroupTopologyDescription description) {
-        return store.setTopology(CLIENT, group, id, description);
+        return store.add(CLIENT, group, id, description);
     }
 
     void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
@@ -78,16 +77,17 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     Optional<StreamsGroupTopologyDescription> get(String group, Uuid id) throws Exception {
-        return Optional.ofNullable(store.getTopology(CLIENT, group, id).get(30, TimeUnit.SECONDS));
+        return Optional.ofNullable(store.load(group, id).get(30, TimeUnit.SECONDS));
     }
 
     void delete(String group) throws Exception {
-        store.deleteTopology(CLIENT, group).get(30, TimeUnit.SECONDS);
+        store.remove(group).get(30, TimeUnit.SECONDS);
     }
 
-    /** Returns whether the store requests a push at a heartbeat. */
+    /** Reports a heartbeat, and returns whether the store lacks the description, so that a push is due. */
     boolean requestsPush(String group, Uuid id) {
-        return store.requiresTopologyPush(CLIENT, group, id);
+        store.seen(group);
+        return store.lacks(group, id);
     }
 
     int versions(String group) {

@@ -1,5 +1,6 @@
 package dev.topoxy.bench;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.page.ShopTopologies;
@@ -49,8 +50,8 @@ final class PageMeasurement {
 
     /** Stores the descriptions of all applications. */
     void prepare() throws IOException {
-        HistoryStore descriptions =
-                BuiltInStores.create(BuiltInStores.FILE, testbed.direct()).orElseThrow();
+        HistoryStore descriptions = BuiltInStores.create(BuiltInStores.FILE, testbed.direct(), HeapShare.unlimited())
+                .orElseThrow();
         try {
             descriptions.configure(Map.of("directory", store.toString()));
             StoreContents.fill(descriptions, APPLICATIONS - 1);

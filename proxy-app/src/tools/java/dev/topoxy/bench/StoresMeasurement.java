@@ -1,5 +1,6 @@
 package dev.topoxy.bench;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.store.StoreContents;
@@ -46,7 +47,8 @@ final class StoresMeasurement {
     }
 
     private void store(String name, int groups, Map<String, String> config) {
-        HistoryStore store = BuiltInStores.create(name, testbed.direct()).orElseThrow();
+        HistoryStore store = BuiltInStores.create(name, testbed.direct(), HeapShare.unlimited())
+                .orElseThrow();
         try {
             store.configure(config);
             StoreContents.fill(store, groups);

@@ -1,10 +1,13 @@
 package dev.topoxy.plugin;
 
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.push.DescriptionTracker;
 import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.push.DescriptionTracker.Status;
-import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.description.push.StoreSettings;
+import dev.topoxy.filters.topology.TopologyNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
@@ -49,30 +53,32 @@ public abstract class TopologyDescriptionStore
         implements StreamsGroupTopologyDescriptionPlugin, GroupHeartbeatListener {
 
     /** Time for storing a description before another member is asked, in milliseconds. The default is 30 s. */
-    public static final String PUSH_TIMEOUT_MS = "push.timeout.ms";
+    public static final String PUSH_TIMEOUT_MS = StoreSettings.PUSH_TIMEOUT_MS;
     /**
      * Time between two requests for a push, in milliseconds. It doubles with each request and each failed push. The
      * default is 30 s.
      */
-    public static final String BACKOFF_MS = "push.backoff.ms";
+    public static final String BACKOFF_MS = StoreSettings.BACKOFF_MS;
     /** Maximum time between two requests for a push, in milliseconds. The default is 1 h. */
-    public static final String BACKOFF_MAX_MS = "push.backoff.max.ms";
+    public static final String BACKOFF_MAX_MS = StoreSettings.BACKOFF_MAX_MS;
     /** Random part of the backoff, as a fraction. The default is 0.2. */
-    public static final String BACKOFF_JITTER = "push.backoff.jitter";
+    public static final String BACKOFF_JITTER = StoreSettings.BACKOFF_JITTER;
     /** Time from a group's last heartbeat until its description is removed, in milliseconds. The default is 7 days. */
-    public static final String EXPIRY_MS = "expiry.ms";
+    public static final String EXPIRY_MS = StoreSettings.EXPIRY_MS;
     /** Maximum size of a description, in bytes as measured by {@link #sizeOf}. The default is 0 for no limit. */
-    public static final String MAX_BYTES = "max.bytes";
+    public static final String MAX_BYTES = StoreSettings.MAX_BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(TopologyDescriptionStore.class);
-    private static final long LONGEST_SWEEP_INTERVAL_MS = 3_600_000;
 
     /** Maximum total length of the group IDs that wait for a lookup. Clients choose these IDs, which may be long. */
     private static final int MAX_WAITING_CHARS = 500_000;
 
+    /** A description that is being stored, and whether its group was deleted after the push had started. */
+    private record PendingPush(Uuid id, long startedMs, CompletableFuture<Void> result, AtomicBoolean groupDeleted) {}
+
     private final LongSupplier clock;
     private final Executor background;
-    private final StoreWarnings warnings;
+    private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
     private final AtomicInteger waitingLookUps = new AtomicInteger();
     private final ConcurrentHashMap<String, PendingPush> pendingPushes = new ConcurrentHashMap<>();
 
@@ -94,7 +100,6 @@ public abstract class TopologyDescriptionStore
     protected TopologyDescriptionStore(LongSupplier clock, Executor background) {
         this.clock = clock;
         this.background = background;
-        this.warnings = new StoreWarnings(getClass().getName(), clock);
         this.tracker = newTracker(clock, settings);
     }
 
@@ -148,7 +153,7 @@ public abstract class TopologyDescriptionStore
      * length of all names in UTF-8.
      */
     protected long sizeOf(StreamsGroupTopologyDescription description) {
-        return DescriptionSize.inBytes(description);
+        return TopologyNames.utf8Length(description);
     }
 
     /**
@@ -196,8 +201,13 @@ public abstract class TopologyDescriptionStore
     }
 
     private static DescriptionTracker newTracker(LongSupplier clock, StoreSettings settings) {
-        var backoff = Backoff.of(settings.backoffMs(), settings.backoffMaxMs(), settings.backoffJitter());
-        return new DescriptionTracker(LookUp.EVERY_ID, backoff, clock);
+        // The proxy creates plugins without arguments, so it cannot pass one of its shares.
+        var share = new HeapShare(
+                "the groups of a plugin",
+                Runtime.getRuntime().maxMemory() / 20,
+                "The least recently seen groups are looked up again when they return");
+        return new DescriptionTracker(
+                LookUp.EVERY_ID, settings.backoff(), clock, share, Duration.ofNanos(Long.MAX_VALUE));
     }
 
     @Override
@@ -248,11 +258,9 @@ public abstract class TopologyDescriptionStore
     private void lookUp(String groupId, Uuid id) {
         StoreCalls.of(() -> has(groupId, id), (stored, failure) -> {
             if (failure != null) {
-                warnings.warn("cannot check whether a description is stored and will retry later", failure);
-            } else if (stored) {
-                tracker.found(groupId, id);
+                warn("cannot check whether a description is stored and will retry later", failure);
             } else {
-                tracker.missing(groupId, id);
+                tracker.lookedUp(groupId, id, stored);
             }
         });
     }
@@ -264,7 +272,7 @@ public abstract class TopologyDescriptionStore
             Uuid topologyDescriptionId,
             StreamsGroupTopologyDescription description) {
         long now = clock.getAsLong();
-        var push = new PendingPush(topologyDescriptionId, now);
+        var push = new PendingPush(topologyDescriptionId, now, new CompletableFuture<>(), new AtomicBoolean());
         PendingPush current = pendingPushes.compute(
                 groupId,
                 (group, other) -> other != null
@@ -272,7 +280,7 @@ public abstract class TopologyDescriptionStore
                                 && now - other.startedMs() < settings.pushTimeoutMs()
                         ? other
                         : push);
-        if (current == push) {
+        if (current.equals(push)) {
             Status before = tracker.pushStarted(groupId, topologyDescriptionId, settings.pushTimeoutMs());
             StoreCalls.of(
                     () -> storeIfSmall(requestContext, groupId, topologyDescriptionId, description),
@@ -286,12 +294,9 @@ public abstract class TopologyDescriptionStore
             String groupId,
             Uuid id,
             StreamsGroupTopologyDescription description) {
-        int limit = settings.maxBytes();
-        long size = limit == 0 ? 0 : sizeOf(description);
-        if (size > limit) {
-            throw new TopologyDescriptionTooLargeException("The topology description of " + size
-                    + " bytes is larger than " + MAX_BYTES + " = " + limit + " of the plugin.");
-        }
+        settings.sizeProblem(() -> sizeOf(description)).ifPresent(problem -> {
+            throw new TopologyDescriptionTooLargeException(problem);
+        });
         return store(requestContext, groupId, id, description);
     }
 
@@ -299,7 +304,7 @@ public abstract class TopologyDescriptionStore
         boolean current = pendingPushes.remove(groupId, push);
         if (failure == null) {
             boolean tracked = current ? tracker.stored(groupId, push.id()) : tracker.invalidate(groupId);
-            if (!tracked && push.isGroupDeleted()) {
+            if (!tracked && push.groupDeleted().get()) {
                 removeAfterDelete(groupId);
             }
             push.result().complete(null);
@@ -325,7 +330,7 @@ public abstract class TopologyDescriptionStore
     private void removeAfterDelete(String groupId) {
         StoreCalls.of(() -> remove(groupId), (removed, failure) -> {
             if (failure != null) {
-                warnings.warn("cannot remove the description of a deleted group", failure);
+                warn("cannot remove the description of a deleted group", failure);
             }
         });
     }
@@ -340,7 +345,7 @@ public abstract class TopologyDescriptionStore
     private void abandonPush(String groupId) {
         PendingPush abandoned = pendingPushes.remove(groupId);
         if (abandoned != null) {
-            abandoned.groupDeleted();
+            abandoned.groupDeleted().set(true);
         }
     }
 
@@ -351,13 +356,13 @@ public abstract class TopologyDescriptionStore
     }
 
     private void sweepLater() {
-        long interval = Math.max(1, Math.min(LONGEST_SWEEP_INTERVAL_MS, settings.expiryMs() / 4));
-        CompletableFuture.delayedExecutor(interval, TimeUnit.MILLISECONDS).execute(() -> {
-            if (!closed) {
-                sweepLater();
-                background.execute(this::expireUnseenGroups);
-            }
-        });
+        CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    if (!closed) {
+                        sweepLater();
+                        background.execute(this::expireUnseenGroups);
+                    }
+                });
     }
 
     /** Removes the descriptions of groups that were not seen within {@link #EXPIRY_MS}. Runs periodically. */
@@ -366,12 +371,16 @@ public abstract class TopologyDescriptionStore
             abandonPush(groupId);
             StoreCalls.of(() -> expire(groupId), (removed, failure) -> {
                 if (failure != null) {
-                    warnings.warn("cannot remove the description of an expired group", failure);
+                    warn("cannot remove the description of an expired group", failure);
                 }
             });
         }
-        tracker.forEach((groupId, unseenMs) -> keepAlive(groupId, Duration.ofMillis(unseenMs)));
+        tracker.unseenMs().forEach((groupId, unseenMs) -> keepAlive(groupId, Duration.ofMillis(unseenMs)));
         swept();
+    }
+
+    private void warn(String problem, Throwable failure) {
+        warnings.warn(problem, "{} {}", getClass().getName(), problem, failure);
     }
 
     /** Called after each periodic removal of expired groups, on the same thread. The default does nothing. */

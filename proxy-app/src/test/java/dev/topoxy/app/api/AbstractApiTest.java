@@ -99,7 +99,7 @@ abstract class AbstractApiTest {
     }
 
     void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
-        store.setTopology(ANONYMOUS_PUSH, group, id, description).get();
+        store.add(ANONYMOUS_PUSH, group, id, description).get();
     }
 
     /** Rejects a version, and returns its digest when the history has it. */

@@ -1,4 +1,4 @@
-/** Sends data to external HTTP servers. */
+/** What several features need: {@code Backoff}, and {@code HttpWorker}, which sends data to an HTTP server. */
 @NullMarked
 package dev.topoxy.filters.support;
 

@@ -5,7 +5,7 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.support.HttpSender;
+import dev.topoxy.filters.support.HttpWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,7 @@ public final class TelemetryFilters implements AutoCloseable {
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
         this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener);
         this.forwarder = settings.otlp()
-                .map(otlp -> new OtlpForwarder(clusterName, otlp, HttpSender.RETRY_BACKOFF, metricsShare, listener));
+                .map(otlp -> new OtlpForwarder(clusterName, otlp, HttpWorker.RETRY_BACKOFF, metricsShare, listener));
     }
 
     /**

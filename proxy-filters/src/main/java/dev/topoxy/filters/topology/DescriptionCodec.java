@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -28,6 +27,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Sink;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the descriptions in protocol messages to the records that plugins use, and back. */
 public final class DescriptionCodec {
@@ -61,14 +61,12 @@ public final class DescriptionCodec {
         }
         List<GlobalStore> globalStores = new ArrayList<>(pushed.globalStores().size());
         for (TopologyDescriptionGlobalStore store : pushed.globalStores()) {
-            globalStores.add(decode(store));
+            globalStores.add(globalStore(decode(store.source()), decode(store.processor())));
         }
         return new StreamsGroupTopologyDescription(subtopologies, globalStores);
     }
 
-    private static GlobalStore decode(TopologyDescriptionGlobalStore store) {
-        Node source = decode(store.source());
-        Node processor = decode(store.processor());
+    static GlobalStore globalStore(Node source, Node processor) {
         if (source instanceof Source globalSource && processor instanceof Processor globalProcessor) {
             return new GlobalStore(globalSource, globalProcessor);
         }
@@ -76,12 +74,23 @@ public final class DescriptionCodec {
     }
 
     private static Node decode(TopologyDescriptionNode node) {
-        Set<String> successors = NameSet.of(node.successors());
-        return switch (node.nodeType()) {
-            case SOURCE -> new Source(node.name(), NameSet.of(node.sourceTopics()), successors);
-            case PROCESSOR -> new Processor(node.name(), NameSet.of(node.stores()), successors);
-            case SINK -> new Sink(node.name(), Optional.ofNullable(node.sinkTopic()), successors);
-            default -> throw new InvalidRequestException("Unknown topology node type: " + node.nodeType());
+        return node(
+                node.nodeType(), node.name(), node.sourceTopics(), node.sinkTopic(), node.stores(), node.successors());
+    }
+
+    /** Creates a node from the fields that the protocol and the stored format have. */
+    static Node node(
+            int type,
+            String name,
+            List<String> topics,
+            @Nullable String sinkTopic,
+            List<String> stores,
+            List<String> successors) {
+        return switch (type) {
+            case SOURCE -> new Source(name, NameSet.of(topics), NameSet.of(successors));
+            case PROCESSOR -> new Processor(name, NameSet.of(stores), NameSet.of(successors));
+            case SINK -> new Sink(name, Optional.ofNullable(sinkTopic), NameSet.of(successors));
+            default -> throw new InvalidRequestException("Unknown topology node type: " + type);
         };
     }
 

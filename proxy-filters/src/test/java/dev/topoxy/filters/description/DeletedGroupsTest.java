@@ -2,9 +2,8 @@ package dev.topoxy.filters.description;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.plugin.DeletedGroupsService;
+import dev.topoxy.filters.description.plugin.ScriptedBackend;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -44,9 +43,11 @@ class DeletedGroupsTest {
     private final StreamsGroup group = new StreamsGroup("orders").on(broker);
     private final ScriptedService service = new ScriptedService();
     private final AtomicLong now = new AtomicLong();
-    private final HeapShare heap = new HeapShare(HeapOwner.GROUPS, 1_000);
+    private final HeapShare heap = HeapShare.ofBytes(1_000);
     private final TestFilters filters = new TestFilters(
-            new DeletedGroupsService(service, heap, now::get), TopologyDescriptionSettings.memory(), now::get);
+            ScriptedBackend.of(service, Optional.empty(), heap, now::get),
+            TopologyDescriptionSettings.memory(),
+            now::get);
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     @BeforeEach
@@ -109,8 +110,8 @@ class DeletedGroupsTest {
         heartbeat(group.heartbeat("m2"));
         assertThat(service.deleted).hasSize(2);
 
-        MemoryTopologyStore shared = new MemoryTopologyStore();
-        shared.setTopology(TestClient.ALICE, "orders", Uuid.ZERO_UUID, Descriptions.withProcessor("p"))
+        MemoryTopologyStore shared = new MemoryTopologyStore(HeapShare.unlimited());
+        shared.add(TestClient.ALICE, "orders", Uuid.ZERO_UUID, Descriptions.withProcessor("p"))
                 .join();
         service.history = Optional.of(shared);
         now.addAndGet(Duration.ofSeconds(30).toNanos());

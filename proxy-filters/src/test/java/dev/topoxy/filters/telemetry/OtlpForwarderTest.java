@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.filters.testkit.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +38,7 @@ class OtlpForwarderTest {
     private static final String MALFORMED = "malformed";
     private static final Backoff SHORT_BACKOFF = Backoff.of(10, 50, 0.2);
 
-    private final HeapShare share = new HeapShare(HeapOwner.TELEMETRY, 1_000_000);
+    private final HeapShare share = HeapShare.ofBytes(1_000_000);
     private final Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
     private final List<ResourceMetrics> received = new CopyOnWriteArrayList<>();
     private final AtomicInteger requests = new AtomicInteger();
@@ -182,16 +182,19 @@ class OtlpForwarderTest {
     @Test
     void the_log_only_asks_for_a_change_of_settings_if_the_collector_rejects_the_metrics_because_of_them() {
         statuses.addAll(List.of(503, 400, 401));
-        try (LogLines log = new LogLines(OtlpForwarder.class)) {
+        try (LogLines log = new LogLines(OtlpForwarder.class);
+                LogLines retries = new LogLines(HttpWorker.class)) {
             forwarder.submit(metrics(1).payload(), ATTRIBUTES);
             await().until(() -> outcomes.failed.get() == 1);
             forwarder.submit(metrics(1).payload(), ATTRIBUTES);
             await().until(() -> outcomes.failed.get() == 2);
 
+            assertThat(retries.warnings())
+                    .singleElement()
+                    .asString()
+                    .endsWith("returned HTTP status 503 for client metrics. Retrying.");
             assertThat(log.warnings())
                     .satisfiesExactly(
-                            overloaded -> assertThat(overloaded)
-                                    .endsWith("returned HTTP status 503 for client metrics. Retrying."),
                             malformed -> assertThat(malformed)
                                     .endsWith("Dropped them. The log of the collector may contain the reason."),
                             rejected -> assertThat(rejected)
@@ -254,7 +257,7 @@ class OtlpForwarderTest {
         while (outcomes.failed.get() == 0) {
             forwarder.submit(large, ATTRIBUTES);
         }
-        assertThat(share.used()).isPositive().isLessThanOrEqualTo(share.capacity() / 4);
+        assertThat(share.used()).isPositive().isLessThanOrEqualTo(share.capacity() / 8);
 
         forwarder.close();
         await().until(() -> share.used() == 0);

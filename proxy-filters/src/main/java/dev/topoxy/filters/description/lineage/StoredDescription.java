@@ -11,14 +11,7 @@ import java.time.Instant;
  */
 record StoredDescription(TopologyVersion version, PackedJson description, Instant time) {
 
-    private static final int OVERHEAD_BYTES = 300;
-
     String groupId() {
         return version.groupId();
-    }
-
-    /** Returns the estimated heap usage. */
-    long bytes() {
-        return OVERHEAD_BYTES + (long) Character.BYTES * groupId().length() + description.bytes();
     }
 }

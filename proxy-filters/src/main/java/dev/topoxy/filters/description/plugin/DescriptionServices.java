@@ -2,8 +2,12 @@ package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.lineage.LineageService;
+import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import java.util.Optional;
 
 /** Starts the description store or plugin that is configured for a cluster. */
@@ -31,8 +35,27 @@ public final class DescriptionServices {
             HeapShare storeShare,
             HeapShare groupShare)
             throws PluginLoadException {
-        TopologyDescriptionService store = new DeletedGroupsService(
-                PluginLoader.load(clusterName, bootstrapServers, settings, listener), groupShare, System::nanoTime);
-        return openLineage.isPresent() ? LineageService.around(clusterName, store, openLineage.get()) : store;
+        LoadedPlugin loaded = new PluginLoader(settings).load(bootstrapServers, storeShare);
+        var parts = new AbstractDescriptionService.Parts(
+                new PluginCalls(
+                        clusterName,
+                        loaded,
+                        settings.pluginTimeout(),
+                        settings.pluginThreads(),
+                        settings.pluginQueue(),
+                        listener),
+                openLineage.map(
+                        catalog -> new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),
+                groupShare,
+                System::nanoTime);
+        if (loaded.instance() instanceof HistoryStore store) {
+            return new StoreService(store, parts);
+        }
+        if (loaded.instance() instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
+            return new PluginService(plugin, parts);
+        }
+        var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin)
+                loaded.instance();
+        return new KafkaPluginService(plugin, Backoff.ofKafka(), parts);
     }
 }

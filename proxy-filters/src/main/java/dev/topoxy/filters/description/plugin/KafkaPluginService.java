@@ -4,14 +4,9 @@ import dev.topoxy.filters.description.push.DescriptionTracker;
 import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.push.DescriptionTracker.Status;
-import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.topology.TopologyVersion;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -25,33 +20,18 @@ import org.jspecify.annotations.Nullable;
  * backoff window, and none after a permanent failure. While a push is in progress, no description counts as stored. The
  * plugin identifies descriptions by epoch only, so this class keeps the id of the stored description.
  */
-final class KafkaPluginService implements TopologyDescriptionService {
+final class KafkaPluginService extends AbstractDescriptionService {
 
     /** The message of a Kafka 4.4 broker, which clients may compare. */
     private static final String NO_FUTURE = "Topology description plugin failed.";
 
-    private static final long FORGET_MS = TimeUnit.DAYS.toMillis(7);
-    private static final long SWEEP_MS = TimeUnit.HOURS.toMillis(1);
-
     private final StreamsGroupTopologyDescriptionPlugin plugin;
-    private final PluginCalls calls;
     private final DescriptionTracker tracker;
-    private final LongSupplier clock;
-    private final AtomicLong nextSweepMs;
 
-    /**
-     * Creates a service.
-     *
-     * @param calls the calls of the same plugin; closed with this object
-     * @param clock the monotonic clock, in milliseconds
-     */
-    KafkaPluginService(
-            StreamsGroupTopologyDescriptionPlugin plugin, PluginCalls calls, Backoff backoff, LongSupplier clock) {
+    KafkaPluginService(StreamsGroupTopologyDescriptionPlugin plugin, Backoff backoff, Parts parts) {
+        super(parts);
         this.plugin = plugin;
-        this.calls = calls;
-        this.clock = clock;
-        this.tracker = new DescriptionTracker(LookUp.FIRST_SIGHT, backoff, clock);
-        this.nextSweepMs = new AtomicLong(clock.getAsLong() + SWEEP_MS);
+        this.tracker = parts.newTracker(LookUp.FIRST_SIGHT, backoff);
     }
 
     @Override
@@ -60,7 +40,7 @@ final class KafkaPluginService implements TopologyDescriptionService {
     }
 
     @Override
-    public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
+    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
         if (calls.isClosed()) {
             return false;
         }
@@ -68,13 +48,10 @@ final class KafkaPluginService implements TopologyDescriptionService {
         if (decision == Decision.LOOK_UP) {
             if (joined) {
                 // A broker asks at the first join. Only groups that are older than this process need a lookup.
-                tracker.missing(topology.groupId(), topology.id());
-                decision = tracker.ask(topology.groupId(), topology.id());
-            } else {
-                lookUp(context, topology);
+                return tracker.askForMissing(topology.groupId(), topology.id());
             }
+            lookUp(context, topology);
         }
-        forgetUnseenGroups();
         return decision == Decision.ASK;
     }
 
@@ -83,27 +60,20 @@ final class KafkaPluginService implements TopologyDescriptionService {
      * return one, a member is asked to push it again.
      */
     private void lookUp(AuthorizableRequestContext context, TopologyVersion topology) {
-        CompletableFuture<StreamsGroupTopologyDescription> unused = read(context, topology)
+        CompletableFuture<@Nullable StreamsGroupTopologyDescription> unused = read(context, topology)
                 .whenComplete((description, failure) -> {
-                    if (description != null) {
-                        tracker.found(topology.groupId(), topology.id());
-                    } else if (!PluginFailures.wasNotCalled(failure)) {
-                        tracker.missing(topology.groupId(), topology.id());
+                    if (!PluginFailures.wasNotCalled(failure)) {
+                        tracker.lookedUp(topology.groupId(), topology.id(), description != null);
                     }
                 });
     }
 
-    private void forgetUnseenGroups() {
-        long now = clock.getAsLong();
-        long due = nextSweepMs.get();
-        if (now >= due && nextSweepMs.compareAndSet(due, now + SWEEP_MS)) {
-            CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> tracker.expire(FORGET_MS));
-        }
-    }
-
     @Override
-    public CompletableFuture<Void> setTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+    CompletableFuture<Void> store(
+            AuthorizableRequestContext context,
+            TopologyVersion topology,
+            StreamsGroupTopologyDescription description,
+            boolean refresh) {
         tracker.pushStarted(topology.groupId(), topology.id(), 0);
         return calls.call(PluginOperation.SET, context, topology.groupId(), () -> set(topology, description))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toClientError(topology, failure)));
@@ -155,27 +125,16 @@ final class KafkaPluginService implements TopologyDescriptionService {
     }
 
     @Override
-    public CompletableFuture<Void> refreshTopology(
-            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return setTopology(context, topology, description);
-    }
-
-    @Override
-    public Optional<TopologyHistory> history() {
-        return Optional.empty();
-    }
-
-    @Override
-    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+    CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
             AuthorizableRequestContext context, TopologyVersion topology) {
         Status status = tracker.status(topology.groupId(), topology.id());
         if (status == Status.ABSENT || status == Status.OTHER_ID) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return CompletableFuture.completedFuture(null);
         }
-        return read(context, topology).thenApply(Optional::ofNullable);
+        return read(context, topology);
     }
 
-    private CompletableFuture<StreamsGroupTopologyDescription> read(
+    private CompletableFuture<@Nullable StreamsGroupTopologyDescription> read(
             AuthorizableRequestContext context, TopologyVersion topology) {
         return calls.call(
                 PluginOperation.GET,
@@ -185,12 +144,7 @@ final class KafkaPluginService implements TopologyDescriptionService {
     }
 
     @Override
-    public boolean remembers(String groupId) {
-        return true;
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+    CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
         tracker.forget(groupId);
         return calls.call(PluginOperation.DELETE, context, groupId, () -> plugin.deleteTopology(groupId));
     }
@@ -198,10 +152,5 @@ final class KafkaPluginService implements TopologyDescriptionService {
     /** Returns the number of tracked groups. */
     int groups() {
         return tracker.size();
-    }
-
-    @Override
-    public void close() {
-        calls.close();
     }
 }

@@ -151,7 +151,7 @@ final class PluginCalls implements AutoCloseable {
      * @return a future with the result of the plugin's future; it fails with {@link PluginCallException} if the call
      *     returned no future or timed out
      */
-    <T> CompletableFuture<T> call(
+    <T extends @Nullable Object> CompletableFuture<T> call(
             PluginOperation operation,
             AuthorizableRequestContext context,
             String groupId,
@@ -189,7 +189,8 @@ final class PluginCalls implements AutoCloseable {
         return result;
     }
 
-    private <T> void run(Supplier<@Nullable CompletableFuture<T>> call, CompletableFuture<T> promise) {
+    private <T extends @Nullable Object> void run(
+            Supplier<@Nullable CompletableFuture<T>> call, CompletableFuture<T> promise) {
         Thread.currentThread().setContextClassLoader(plugin.loader());
         try {
             CompletableFuture<T> future = call.get();

@@ -4,6 +4,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.ApiException;
@@ -44,12 +45,13 @@ final class PluginFailures {
     }
 
     /**
-     * Returns the plugin's INVALID_REQUEST error, or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED for all other failures,
+     * Fails with the plugin's INVALID_REQUEST error, or STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED for all other failures,
      * with the plugin's exception as its cause.
      */
-    static ApiException toClientError(Throwable cause) {
+    static CompletableFuture<Void> toClientError(Throwable failure) {
+        Throwable cause = cause(failure);
         if (cause instanceof InvalidRequestException invalid) {
-            return invalid;
+            return CompletableFuture.failedFuture(invalid);
         }
         boolean safeForClients = cause instanceof TopologyDescriptionTooLargeException
                 || cause instanceof StoreFullException
@@ -57,7 +59,7 @@ final class PluginFailures {
         String message = safeForClients ? cause.getMessage() : UNEXPECTED;
         ApiException failed = new StreamsTopologyDescriptionUpdateFailedException(message);
         failed.initCause(cause);
-        return failed;
+        return CompletableFuture.failedFuture(failed);
     }
 
     /**

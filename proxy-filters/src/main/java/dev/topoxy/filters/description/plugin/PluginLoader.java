@@ -1,9 +1,9 @@
 package dev.topoxy.filters.description.plugin;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,7 +14,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -26,37 +25,9 @@ public final class PluginLoader {
     private final TopologyDescriptionSettings settings;
     private final String name;
 
-    private PluginLoader(TopologyDescriptionSettings settings) {
+    PluginLoader(TopologyDescriptionSettings settings) {
         this.settings = settings;
         this.name = settings.plugin();
-    }
-
-    /**
-     * Loads, creates and configures a plugin that implements Topoxy's or Kafka's interface.
-     *
-     * @param clusterName the name of the cluster, for thread names
-     * @param bootstrapServers the bootstrap servers of the cluster, for a store that keeps its data in the cluster
-     * @param listener the listener for all plugin calls
-     * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
-     */
-    public static TopologyDescriptionService load(
-            String clusterName, String bootstrapServers, TopologyDescriptionSettings settings, PluginListener listener)
-            throws PluginLoadException {
-        LoadedPlugin loaded = new PluginLoader(settings).load(bootstrapServers);
-        var calls = new PluginCalls(
-                clusterName,
-                loaded,
-                settings.pluginTimeout(),
-                settings.pluginThreads(),
-                settings.pluginQueue(),
-                listener);
-        if (loaded.instance() instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
-            return new PluginService(plugin, calls);
-        }
-        var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin)
-                loaded.instance();
-        return new KafkaPluginService(
-                plugin, calls, Backoff.ofKafka(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /**
@@ -108,8 +79,9 @@ public final class PluginLoader {
         }
     }
 
-    private LoadedPlugin load(String bootstrapServers) throws PluginLoadException {
-        Optional<HistoryStore> store = BuiltInStores.create(name, bootstrapServers);
+    /** Creates and configures the built-in store or plugin. The parameters are for {@link BuiltInStores#create}. */
+    LoadedPlugin load(String bootstrapServers, HeapShare storeShare) throws PluginLoadException {
+        Optional<HistoryStore> store = BuiltInStores.create(name, bootstrapServers, storeShare);
         if (store.isPresent()) {
             return configured(store.get(), PRODUCT, () -> {});
         }

@@ -10,7 +10,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
- * Access to the configured plugin. No method throws or blocks, regardless of the plugin's behavior. Every future
+ * Access to the configured store or plugin. No method throws or blocks, regardless of the plugin's behavior. Every future
  * completes within the plugin timeout. Methods are called on event loops, and futures may complete on any thread.
  */
 public interface TopologyDescriptionService extends AutoCloseable {
@@ -35,7 +35,9 @@ public interface TopologyDescriptionService extends AutoCloseable {
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
 
     /** Returns whether the plugin supports {@link #refreshTopology}. */
-    boolean canRefresh();
+    default boolean canRefresh() {
+        return true;
+    }
 
     /**
      * Replaces the stored description of a topology version after the application has restarted. If the description has
@@ -46,8 +48,10 @@ public interface TopologyDescriptionService extends AutoCloseable {
     CompletableFuture<Void> refreshTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
 
-    /** Returns the stored history of the groups, if the plugin is a store that provides it. */
-    Optional<TopologyHistory> history();
+    /** Returns the stored history of the groups, which only the built-in stores provide. */
+    default Optional<TopologyHistory> history() {
+        return Optional.empty();
+    }
 
     /**
      * Returns the description that the plugin has stored for that version. The future fails if the plugin fails or
@@ -74,7 +78,9 @@ public interface TopologyDescriptionService extends AutoCloseable {
      * Returns whether the plugin may hold state about the group, such as its description or a rejected push. Returns
      * true if only a call to the plugin could determine that.
      */
-    boolean remembers(String groupId);
+    default boolean remembers(String groupId) {
+        return true;
+    }
 
     /** Deletes the description of a deleted group. The plugin may not know the group. */
     CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);

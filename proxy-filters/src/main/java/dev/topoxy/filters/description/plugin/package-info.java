@@ -1,4 +1,7 @@
-/** Loads plugins, isolates the proxy from their failures and delays, and classifies their errors. */
+/**
+ * Connects the filters to a built-in store or a plugin, and isolates the proxy from its failures and delays. The filters
+ * only see {@code TopologyDescriptionService}. Start at {@code DescriptionServices}, which chooses the implementation.
+ */
 @NullMarked
 package dev.topoxy.filters.description.plugin;
 

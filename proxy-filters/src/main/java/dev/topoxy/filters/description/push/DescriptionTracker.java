@@ -1,24 +1,20 @@
 package dev.topoxy.filters.description.push;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks for each group whether a plugin has stored or permanently rejected the description, and decides when the
- * plugin requires a push. Each request to a member starts a backoff, so only one member is asked per window, regardless
+ * Tracks for each group whether its description is stored or was permanently rejected, and decides when a push
+ * is due. Each request to a member starts a backoff, so only one member is asked per window, regardless
  * of the number of heartbeats. Results for an id that is not current are ignored. The exception is a late store of an
  * old id, after which it is unknown whether the current description is stored. Thread-safe; no method blocks.
  *
@@ -34,7 +30,7 @@ public final class DescriptionTracker {
         /** Ask this member to push. No other member is asked within the backoff window. */
         ASK,
         /**
-         * It is unknown whether the description is stored. Look it up, then call {@link #found} or {@link #missing}.
+         * It is unknown whether the description is stored. Look it up, then call {@link #lookedUp}.
          */
         LOOK_UP
     }
@@ -58,13 +54,32 @@ public final class DescriptionTracker {
         EVERY_ID
     }
 
-    /** The heap for one group's state and backoff. */
-    private static final int BYTES_PER_GROUP = 80;
+    /** The state of one group at one id. */
+    private static final class State {
+        private final Uuid id;
+        private Status status;
+        private boolean rejected;
+        private int attempts;
+        private long nextAttemptMs = Long.MIN_VALUE;
+        private long seenAtMs;
 
-    private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
+        private State(Uuid id, Status status, long seenAtMs) {
+            this.id = id;
+            this.status = status;
+            this.seenAtMs = seenAtMs;
+        }
+
+        /** Sets the status and ends the backoff. A stored description also ends an earlier rejection. */
+        private void reset(Status newStatus) {
+            status = newStatus;
+            rejected &= newStatus != Status.STORED;
+            attempts = 0;
+            nextAttemptMs = Long.MIN_VALUE;
+        }
+    }
 
     private final BoundedMap<String, State> groups;
-    private final LookUp lookUp;
+    private final Status afterChange;
     private final Backoff backoff;
     private final LongSupplier clock;
 
@@ -72,83 +87,67 @@ public final class DescriptionTracker {
      * Creates an empty tracker.
      *
      * @param clock the monotonic clock, in milliseconds
+     * @param forgetAfter the time after which a group without heartbeats is dropped, without a call of {@link #expire}
      */
-    public DescriptionTracker(LookUp lookUp, Backoff backoff, LongSupplier clock) {
-        this(lookUp, backoff, clock, HeapShare.of(HeapOwner.GROUPS));
-    }
-
-    /**
-     * Creates an empty tracker.
-     *
-     * @param share the heap share that is charged for the groups
-     */
-    DescriptionTracker(LookUp lookUp, Backoff backoff, LongSupplier clock, HeapShare share) {
-        this.groups = new BoundedMap<>(
-                share, (groupId, state) -> BYTES_PER_GROUP + HeapSize.of(groupId), NEVER, System::nanoTime);
-        this.lookUp = lookUp;
+    public DescriptionTracker(
+            LookUp lookUp, Backoff backoff, LongSupplier clock, HeapShare share, Duration forgetAfter) {
+        this.groups = new BoundedMap<>(share, forgetAfter, () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong()));
+        this.afterChange = lookUp == LookUp.EVERY_ID ? Status.UNKNOWN : Status.ABSENT;
         this.backoff = backoff;
         this.clock = clock;
     }
 
-    /**
-     * Records a heartbeat of any member, which keeps the group from expiring.
-     *
-     * @return false if the group is not tracked
-     */
-    public boolean seen(String groupId) {
-        State known = groups.use(groupId);
-        if (known == null) {
-            return false;
+    /** Records a heartbeat of any member, which keeps the group from expiring. Returns whether the group is tracked. */
+    public synchronized boolean seen(String groupId) {
+        State state = groups.use(groupId);
+        if (state != null) {
+            state.seenAtMs = clock.getAsLong();
         }
-        known.seen(clock.getAsLong());
-        return true;
+        return state != null;
     }
 
     /** Records a heartbeat of a member that can push, and decides whether to ask this member. */
-    public Decision ask(String groupId, Uuid id) {
-        long now = clock.getAsLong();
-        State known = groups.use(groupId);
-        if (known != null && known.id.equals(id)) {
-            known.seen(now);
-            if (!known.mayAsk(now)) {
-                return Decision.NO;
-            }
+    public synchronized Decision ask(String groupId, Uuid id) {
+        return attempt(track(groupId, id));
+    }
+
+    /** Returns whether to ask this member for a description that the caller knows to be missing. */
+    public synchronized boolean askForMissing(String groupId, Uuid id) {
+        State state = track(groupId, id);
+        if (state.status != Status.ABSENT) {
+            state.reset(Status.ABSENT);
         }
-        return attempt(groupId, id, now);
+        return attempt(state) == Decision.ASK;
     }
 
-    private Decision attempt(String groupId, Uuid id, long now) {
-        var decision = new Decision[] {Decision.NO};
-        groups.compute(groupId, known -> {
-            State state = at(known, id, now);
-            if (!state.mayAsk(now)) {
-                return state;
-            }
-            decision[0] = state.status == Status.UNKNOWN ? Decision.LOOK_UP : Decision.ASK;
-            return state.attempted(backoff, now);
-        });
-        return decision[0];
-    }
-
-    private State at(@Nullable State known, Uuid id, long now) {
-        if (known == null) {
-            return new State(id, Status.UNKNOWN, now);
+    private Decision attempt(State state) {
+        if (state.rejected || state.status == Status.STORED || clock.getAsLong() < state.nextAttemptMs) {
+            return Decision.NO;
         }
-        return known.id.equals(id) ? known : new State(id, afterChange(), now);
+        backOff(state);
+        return state.status == Status.UNKNOWN ? Decision.LOOK_UP : Decision.ASK;
     }
 
-    private Status afterChange() {
-        return lookUp == LookUp.EVERY_ID ? Status.UNKNOWN : Status.ABSENT;
+    private void backOff(State state) {
+        state.nextAttemptMs = clock.getAsLong() + backoff.delayMs(state.attempts++);
     }
 
-    /** Records that the lookup found a description with that id. */
-    public void found(String groupId, Uuid id) {
-        update(groupId, id, state -> state.status == Status.UNKNOWN ? state.with(Status.STORED) : state);
+    /** Makes the id the current one of a group that has just been seen, and returns its state. */
+    private State track(String groupId, Uuid id) {
+        State state = groups.use(groupId);
+        if (state == null || !state.id.equals(id)) {
+            state = new State(id, state == null ? Status.UNKNOWN : afterChange, 0);
+            groups.put(groupId, state);
+        }
+        state.seenAtMs = clock.getAsLong();
+        return state;
     }
 
-    /** Records that the lookup found no description with that id. */
-    public void missing(String groupId, Uuid id) {
-        update(groupId, id, state -> state.status == Status.UNKNOWN ? state.with(Status.ABSENT) : state);
+    /** Records whether a lookup found a description with that id. */
+    public synchronized void lookedUp(String groupId, Uuid id, boolean found) {
+        current(groupId, id)
+                .filter(state -> state.status == Status.UNKNOWN)
+                .ifPresent(state -> state.reset(found ? Status.STORED : Status.ABSENT));
     }
 
     /**
@@ -156,114 +155,86 @@ public final class DescriptionTracker {
      *
      * @param unseenMs the time since the group was last seen, in milliseconds, as far as the caller knows
      */
-    public void adopt(String groupId, Uuid id, long unseenMs) {
+    public synchronized void adopt(String groupId, Uuid id, long unseenMs) {
         long seen = clock.getAsLong() - unseenMs;
         groups.compute(
                 groupId, known -> new State(id, Status.STORED, known == null ? seen : Math.max(seen, known.seenAtMs)));
     }
 
     /**
-     * Records the start of a push. Its id becomes the group's current id.
+     * Records the start of a push. Its id becomes the group's current id, and its description counts as not stored.
      *
-     * @param holdMs the time during which no other member is asked, in milliseconds; 0 to disable
+     * @param holdMs the time during which no other member is asked, in milliseconds
      * @return the state before the push
      */
-    public Status pushStarted(String groupId, Uuid id, long holdMs) {
-        long now = clock.getAsLong();
+    public synchronized Status pushStarted(String groupId, Uuid id, long holdMs) {
         Status before = status(groupId, id);
-        groups.compute(groupId, known -> {
-            State state = known == null || !known.id.equals(id) ? new State(id, Status.ABSENT, now) : known;
-            state.seen(now);
-            return state.pushingUntil(holdMs == 0 ? Long.MIN_VALUE : now + holdMs);
-        });
+        State state = track(groupId, id);
+        state.status = Status.ABSENT;
+        state.nextAttemptMs = Math.max(state.nextAttemptMs, clock.getAsLong() + holdMs);
         return before;
     }
 
-    /**
-     * Records that a push succeeded.
-     *
-     * @return false if the group is no longer tracked, so the stored description has no owner
-     */
-    public boolean stored(String groupId, Uuid id) {
-        return change(groupId, known -> known.id.equals(id) ? known.with(Status.STORED) : known.with(afterChange()));
+    /** Records that a push succeeded. Returns false if the group is no longer tracked. */
+    public synchronized boolean stored(String groupId, Uuid id) {
+        State state = groups.use(groupId);
+        if (state != null) {
+            state.reset(state.id.equals(id) ? Status.STORED : afterChange);
+        }
+        return state != null;
     }
 
-    /**
-     * Records that a description was stored out of order. It is then unknown which description the store has for the
-     * group.
-     *
-     * @return false if the group is no longer tracked, so the stored description has no owner
-     */
-    public boolean invalidate(String groupId) {
-        return change(groupId, known -> known.with(afterChange()));
+    /** Records that it is unknown which description the store has. Returns false if the group is not tracked. */
+    public synchronized boolean invalidate(String groupId) {
+        State state = groups.use(groupId);
+        if (state != null) {
+            state.reset(afterChange);
+        }
+        return state != null;
     }
 
     /** Records that a push failed but can be retried. Extends the backoff. */
-    public void failed(String groupId, Uuid id) {
-        long now = clock.getAsLong();
-        update(groupId, id, state -> state.attempted(backoff, now));
+    public synchronized void failed(String groupId, Uuid id) {
+        current(groupId, id).ifPresent(this::backOff);
     }
 
     /** Records that a push failed permanently. No member is asked again for that id. */
-    public void rejected(String groupId, Uuid id) {
-        update(groupId, id, State::asRejected);
+    public synchronized void rejected(String groupId, Uuid id) {
+        current(groupId, id).ifPresent(state -> state.rejected = true);
     }
 
-    private void update(String groupId, Uuid id, UnaryOperator<State> change) {
-        change(groupId, known -> known.id.equals(id) ? change.apply(known) : known);
+    private Optional<State> current(String groupId, Uuid id) {
+        return Optional.ofNullable(groups.get(groupId)).filter(state -> state.id.equals(id));
     }
 
-    /**
-     * Changes a tracked group, or removes it if the function returns null. Returns whether the group is still tracked.
-     */
-    private boolean change(String groupId, Function<State, @Nullable State> change) {
-        return groups.compute(groupId, known -> known == null ? null : change.apply(known)) != null;
-    }
-
-    public Status status(String groupId, Uuid id) {
-        State known = groups.get(groupId);
-        if (known == null) {
+    public synchronized Status status(String groupId, Uuid id) {
+        State state = groups.get(groupId);
+        if (state == null) {
             return Status.UNKNOWN;
         }
-        return known.id.equals(id) ? known.status : Status.OTHER_ID;
+        return state.id.equals(id) ? state.status : Status.OTHER_ID;
     }
 
-    /** Stops tracking a group that no longer exists. */
-    public void forget(String groupId) {
+    /** Stops tracking a group. */
+    public synchronized void forget(String groupId) {
         groups.remove(groupId);
     }
 
-    /**
-     * Removes groups without a heartbeat or push for the given time, in milliseconds. The cost grows with the number of
-     * groups.
-     *
-     * @return the ids of the removed groups
-     */
-    public List<String> expire(long unseenMs) {
-        long limit = clock.getAsLong() - unseenMs;
-        var gone = new ArrayList<String>();
-        for (Map.Entry<String, State> entry : groups.entries()) {
-            String groupId = entry.getKey();
-            if (entry.getValue().seenAtMs < limit && !change(groupId, state -> seenSince(limit, state))) {
-                gone.add(groupId);
-            }
-        }
-        return gone;
+    /** Removes the groups without a heartbeat or push for the given time in milliseconds, and returns their ids. */
+    public synchronized List<String> expire(long unseenMs) {
+        List<String> expired = unseenMs().entrySet().stream()
+                .filter(group -> group.getValue() > unseenMs)
+                .map(Map.Entry::getKey)
+                .toList();
+        expired.forEach(groups::remove);
+        return expired;
     }
 
-    private static @Nullable State seenSince(long timeMs, State state) {
-        return state.seenAtMs < timeMs ? null : state;
-    }
-
-    /**
-     * Calls the function with each group's id and the time since it was last seen, in milliseconds. The cost grows with
-     * the number of groups.
-     */
-    public void forEach(ObjLongConsumer<String> groupAndUnseenMs) {
+    /** Returns the time since each group was last seen, in milliseconds. */
+    public synchronized Map<String, Long> unseenMs() {
         long now = clock.getAsLong();
-        for (Map.Entry<String, State> entry : groups.entries()) {
-            groupAndUnseenMs.accept(entry.getKey(), now - entry.getValue().seenAtMs);
-        }
+        return groups.entries().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, group -> now - group.getValue().seenAtMs));
     }
 
     /** Returns whether the group is tracked, with any id. */
@@ -274,70 +245,5 @@ public final class DescriptionTracker {
     /** Returns the number of tracked groups. */
     public int size() {
         return groups.size();
-    }
-
-    /** The state of one group at one id. Immutable except for the time at which the group was last seen. */
-    private static final class State {
-
-        /** The number of the last attempt if there was none. The first attempt has the number 0. */
-        private static final int NO_ATTEMPT = -1;
-
-        private final Uuid id;
-        private final Status status;
-        private final boolean rejected;
-        private final int lastAttempt;
-        private final long nextAttemptMs;
-        private volatile long seenAtMs;
-
-        /** Creates the state of a group that was not asked at this id. */
-        private State(Uuid id, Status status, long seenAtMs) {
-            this(id, status, false, NO_ATTEMPT, Long.MIN_VALUE, seenAtMs);
-        }
-
-        private State(Uuid id, Status status, boolean rejected, int lastAttempt, long nextAttemptMs, long seenAtMs) {
-            this.id = id;
-            this.status = status;
-            this.rejected = rejected;
-            this.lastAttempt = lastAttempt;
-            this.nextAttemptMs = nextAttemptMs;
-            this.seenAtMs = seenAtMs;
-        }
-
-        /** Returns a state with the given status and no backoff. A stored description ends an earlier rejection. */
-        private State with(Status newStatus) {
-            boolean stillRejected = rejected && newStatus != Status.STORED;
-            return new State(id, newStatus, stillRejected, NO_ATTEMPT, Long.MIN_VALUE, seenAtMs);
-        }
-
-        private State asRejected() {
-            return new State(id, status, true, NO_ATTEMPT, Long.MIN_VALUE, seenAtMs);
-        }
-
-        /**
-         * Returns the state while a push is in progress. The backoff is kept, the description counts as not stored, and
-         * no member is asked before the given time.
-         */
-        private State pushingUntil(long timeMs) {
-            return new State(id, Status.ABSENT, rejected, lastAttempt, Math.max(nextAttemptMs, timeMs), seenAtMs);
-        }
-
-        private State attempted(Backoff backoff, long nowMs) {
-            int attempt = lastAttempt + 1;
-            return new State(id, status, rejected, attempt, nowMs + backoff.delayMs(attempt), seenAtMs);
-        }
-
-        private boolean mayAsk(long nowMs) {
-            return !rejected && status != Status.STORED && nowMs >= nextAttemptMs;
-        }
-
-        /**
-         * Updates the time at most once per second, to avoid contention between event loops that serve members of the
-         * same group.
-         */
-        private void seen(long nowMs) {
-            if (nowMs - seenAtMs >= 1_000) {
-                seenAtMs = nowMs;
-            }
-        }
     }
 }

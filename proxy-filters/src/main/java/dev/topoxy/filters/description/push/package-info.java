@@ -1,6 +1,6 @@
 /**
- * Tracks for plugins which descriptions are stored or permanently rejected, and when a member was last asked for one.
- * {@code PushRequestFilter} in {@code dev.topoxy.filters.topology} calls the plugin and decides whether a member is asked.
+ * Decides when a store or plugin asks again for a description that it lacks. Start at {@code DescriptionTracker}, which
+ * the built-in stores, Kafka 4.4 plugins and the base class for plugins all use.
  */
 @NullMarked
 package dev.topoxy.filters.description.push;

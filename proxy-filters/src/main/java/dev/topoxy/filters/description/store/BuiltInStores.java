@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import java.util.List;
@@ -24,9 +23,9 @@ public final class BuiltInStores {
      * Creates a store without configuring it. Returns empty if no store has the name.
      *
      * @param bootstrapServers the bootstrap servers of the cluster that the store is for
+     * @param share the heap for the stores of all clusters
      */
-    public static Optional<HistoryStore> create(String name, String bootstrapServers) {
-        HeapShare share = HeapShare.of(HeapOwner.STORE);
+    public static Optional<HistoryStore> create(String name, String bootstrapServers, HeapShare share) {
         return switch (name) {
             case MEMORY -> Optional.of(new MemoryTopologyStore(share));
             case FILE -> Optional.of(new FileTopologyStore(share));

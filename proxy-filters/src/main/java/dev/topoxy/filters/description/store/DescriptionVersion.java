@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description.store;
 
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.DescriptionJson;
 import dev.topoxy.plugin.PushContext;
@@ -39,9 +40,6 @@ public record DescriptionVersion(
         PackedJson packed) {
 
     private static final int UNKNOWN_EPOCH = -1;
-
-    /** Heap bytes of a version, excluding its strings and its description. */
-    private static final int BYTES = 400;
 
     /** Returns the version for a description that is being pushed. */
     public static DescriptionVersion pushed(
@@ -106,10 +104,7 @@ public record DescriptionVersion(
 
     /** Returns the approximate heap size of the version in bytes. */
     public long bytes() {
-        return BYTES
-                + packed.bytes()
-                + (long) Character.BYTES
-                        * (memberId.length() + clientId.length() + principal.length() + digest.length());
+        return HeapSize.of(this);
     }
 
     /** Compares descriptions by digest, which does not depend on the order of their elements. */

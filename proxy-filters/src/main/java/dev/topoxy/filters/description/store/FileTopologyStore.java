@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -48,15 +46,15 @@ public final class FileTopologyStore extends HistoryStore {
     private volatile boolean hasOmitted;
 
     public FileTopologyStore(HeapShare share) {
-        super(share);
+        this(share, InstantSource.system());
     }
 
     static StoreConfigKeys keys() {
         return StoreConfigKeys.of(DEFINITION);
     }
 
-    FileTopologyStore(HeapShare share, LongSupplier clock, Executor background, InstantSource wallClock) {
-        super(share, clock, background, wallClock);
+    FileTopologyStore(HeapShare share, InstantSource clock) {
+        super(share, clock);
     }
 
     /**

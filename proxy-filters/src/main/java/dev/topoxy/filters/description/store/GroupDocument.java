@@ -169,18 +169,11 @@ public record GroupDocument(
         return new GroupDocument(groupId, lastSeen, versions, kept);
     }
 
-    /** Returns the approximate size of the document as JSON, in bytes. */
+    /** Returns the size of all descriptions as JSON, in bytes. */
     public long jsonBytes() {
-        return bytes()
-                + Stream.concat(versions.stream(), rejected.stream().map(RejectedVersion::version))
-                        .mapToLong(version -> version.packed().jsonBytes())
-                        .sum();
-    }
-
-    /** Returns the approximate heap size of the document in bytes. */
-    long bytes() {
-        return versions.stream().mapToLong(DescriptionVersion::bytes).sum()
-                + rejected.stream().mapToLong(RejectedVersion::bytes).sum();
+        return Stream.concat(versions.stream(), rejected.stream().map(RejectedVersion::version))
+                .mapToLong(version -> version.packed().jsonBytes())
+                .sum();
     }
 
     /** Returns the document of a group that was alive at the given time. */
@@ -190,6 +183,11 @@ public record GroupDocument(
 
     /** Returns the summary that a store keeps in memory. */
     public GroupSummary summary() {
+        return summary(versions.size());
+    }
+
+    /** Returns the summary of a document of which only the newest of this many versions was read. */
+    GroupSummary summary(int versionCount) {
         return new GroupSummary(
                 groupId,
                 lastSeen,
@@ -197,7 +195,7 @@ public record GroupDocument(
                 current().baseId(),
                 current().digest(),
                 current().storedAt(),
-                versions.size());
+                versionCount);
     }
 
     private static Instant later(Instant one, Instant other) {

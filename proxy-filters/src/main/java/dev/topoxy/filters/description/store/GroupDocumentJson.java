@@ -57,12 +57,19 @@ public final class GroupDocumentJson {
             FORMAT, GROUP_ID, LAST_SEEN, ID, BASE_ID, DIGEST, EPOCH, STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL,
             REASON);
 
+    /** Stands for the description that the reader of a summary has skipped. */
+    private static final PackedJson SKIPPED = PackedJson.of(new byte[0]);
+
+    /** The number of versions to read for a summary. It needs the fields of the newest one, but no description. */
+    private static final int SUMMARY = 0;
+
     private final JsonParser json;
     private final int maxVersions;
     private final Map<String, String> header = new HashMap<>();
     private final List<DescriptionVersion> versions = new ArrayList<>();
     private final List<RejectedVersion> rejected = new ArrayList<>();
     private long jsonBytes;
+    private int versionCount;
 
     private GroupDocumentJson(JsonParser json, int maxVersions) {
         this.json = json;
@@ -165,7 +172,8 @@ public final class GroupDocumentJson {
      */
     static Optional<GroupSummary> readSummary(InputStream in) throws DamagedDocumentException {
         try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
-            return new GroupDocumentJson(json, Integer.MAX_VALUE).summary();
+            var reader = new GroupDocumentJson(json, SUMMARY);
+            return reader.document().map(document -> document.summary(reader.versionCount));
         } catch (IOException | RuntimeException e) {
             throw damage(e);
         }
@@ -215,11 +223,12 @@ public final class GroupDocumentJson {
 
     private void readVersions() throws IOException {
         while (!isComplete() && json.nextToken() != JsonToken.END_ARRAY) {
+            versionCount++;
             boolean wanted =
                     versions.isEmpty() || (versions.size() < maxVersions && jsonBytes < GroupDocument.MAX_JSON_BYTES);
             if (wanted) {
                 Map<String, String> fields = new HashMap<>();
-                PackedJson description = readVersion(fields, true);
+                PackedJson description = readVersion(fields);
                 // The versions of a newer format may contain anything.
                 if (!header.containsKey(FORMAT) || !isNewer()) {
                     versions.add(version(fields, description));
@@ -238,7 +247,7 @@ public final class GroupDocumentJson {
                     && jsonBytes < GroupDocument.MAX_JSON_BYTES;
             if (wanted && json.isExpectedStartObjectToken()) {
                 Map<String, String> fields = new HashMap<>();
-                PackedJson description = readVersion(fields, true);
+                PackedJson description = readVersion(fields);
                 rejection(fields, description).ifPresent(rejected::add);
             } else {
                 json.skipChildren();
@@ -254,39 +263,6 @@ public final class GroupDocumentJson {
         }
     }
 
-    private Optional<GroupSummary> summary() throws IOException, DamagedDocumentException {
-        Map<String, String> newest = new HashMap<>();
-        int count = 0;
-        json.nextToken();
-        startObject();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            JsonToken value = json.nextToken();
-            if (name.equals(VERSIONS) && value == JsonToken.START_ARRAY) {
-                while (json.nextToken() != JsonToken.END_ARRAY) {
-                    if (count++ == 0) {
-                        PackedJson unused = readVersion(newest, false);
-                    } else {
-                        json.skipChildren();
-                    }
-                }
-            } else {
-                keep(name, value, header);
-            }
-        }
-        requireEnd();
-        return isNewer()
-                ? Optional.empty()
-                : Optional.of(new GroupSummary(
-                        text(header, GROUP_ID),
-                        Instant.parse(text(header, LAST_SEEN)),
-                        Uuid.fromString(text(newest, ID)),
-                        Uuid.fromString(text(newest, BASE_ID)),
-                        text(newest, DIGEST),
-                        Instant.parse(text(newest, STORED_AT)),
-                        count));
-    }
-
     private void requireEnd() throws IOException, DamagedDocumentException {
         if (json.nextToken() != null) {
             throw new DamagedDocumentException("unexpected content after the document");
@@ -297,14 +273,17 @@ public final class GroupDocumentJson {
         return Integer.parseInt(text(header, FORMAT)) > NEWEST_FORMAT;
     }
 
-    /** Reads the string fields of a version. Packs and returns its description, if wanted and present. */
-    private @Nullable PackedJson readVersion(Map<String, String> fields, boolean withDescription) throws IOException {
+    /** Reads the string fields of a version. Packs and returns its description, if it has one. */
+    private @Nullable PackedJson readVersion(Map<String, String> fields) throws IOException {
         PackedJson description = null;
         startObject();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             JsonToken value = json.nextToken();
-            if (withDescription && name.equals(DESCRIPTION)) {
+            if (name.equals(DESCRIPTION) && maxVersions == SUMMARY) {
+                json.skipChildren();
+                description = SKIPPED;
+            } else if (name.equals(DESCRIPTION)) {
                 description = PackedJson.written(copy -> copy.copyCurrentStructure(json));
                 jsonBytes += description.jsonBytes();
             } else {

@@ -1,30 +1,33 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.plugin.RefreshableTopologyPlugin;
-import dev.topoxy.plugin.TopologyDescriptionStore;
+import dev.topoxy.filters.description.push.StoreSettings;
+import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -33,32 +36,27 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last distinct descriptions of each group as one {@link GroupDocument}. This class keeps a
- * {@link GroupSummary} of each group in memory, which lets it respond to heartbeats without I/O. A subclass stores the
- * documents. All memory comes from the heap share of stores. When the share is full, pushes fail with
- * {@link StoreFullException} and stored descriptions are kept.
+ * {@link GroupSummary} of each group in memory, which answers heartbeats without I/O. A subclass stores the documents.
+ * When the heap share is full, pushes of new groups fail with {@link StoreFullException} and stored descriptions are
+ * kept. Methods that return a future may block, and must not run on an event loop.
  *
  * <p>{@link #put}, {@link #delete} and {@link #fetch} may block, but must complete. This class never calls them
  * concurrently for one group. A subclass reports changes that others make to the store with {@link #register} and
  * {@link #unregister}.
  */
-public abstract class HistoryStore extends TopologyDescriptionStore
-        implements RefreshableTopologyPlugin, TopologyHistory {
+public abstract class HistoryStore implements TopologyHistory, Configurable, AutoCloseable {
 
     /** Number of distinct descriptions to keep per group. Default: 10. */
     public static final String HISTORY = "history";
 
     private static final int DEFAULT_HISTORY = 10;
     private static final int MAX_HISTORY = 1_000;
-
-    /** Heap bytes of a call that waits until the store has been read, excluding the group id. */
-    private static final int BYTES_PER_WAITING_CALL = 1_000;
-
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
-    /** Divisor of the expiry. The result is how far the stored time of a group's last heartbeat may lag behind. */
-    private static final int KEEP_ALIVE_DIVISOR = 8;
+    /** The least that a waiting operation counts in the backlog, for its futures. */
+    private static final int MIN_WAITING_BYTES = 1_000;
 
-    private static final ConfigDef DEFINITION = TopologyDescriptionStore.configDef()
+    private static final ConfigDef DEFINITION = StoreSettings.definition()
             .define(
                     HISTORY,
                     ConfigDef.Type.INT,
@@ -69,49 +67,51 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     private static final Logger log = LoggerFactory.getLogger(HistoryStore.class);
 
-    private final StoreMemory memory;
+    private final HeapShare share;
+    private final InstantSource clock;
     private final SummaryIndex index;
-    private final SerialExecutor executor = new SerialExecutor();
-    private final Executor rejections = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("rejected-versions", true));
-    private final SweepThrottle throttle = new SweepThrottle();
+    private final Backlog backlog;
+    private final SerialExecutor turns = new SerialExecutor();
+    private final Executor sweeps = onDemand("topology-store");
+    private final Executor rejections = onDemand("rejected-versions");
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
-    private final InstantSource wallClock;
+
+    private volatile StoreSettings settings = StoreSettings.of(Map.of());
     private volatile int history = DEFAULT_HISTORY;
+    private volatile boolean closed;
+
+    /**
+     * Creates a store. {@link #configure} starts it.
+     *
+     * @param share the heap for the stores of all clusters
+     * @param clock the clock for pushes and heartbeats
+     */
+    protected HistoryStore(HeapShare share, InstantSource clock) {
+        this.share = share;
+        this.clock = clock;
+        this.index = new SummaryIndex(share);
+        this.backlog = new Backlog(share.capacity() / 2);
+    }
+
+    private static Executor onDemand(String name) {
+        return new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory(name, true));
+    }
 
     /** Returns a new copy of the settings that all stores have. Subclasses can add their settings to it. */
     public static ConfigDef configDef() {
         return new ConfigDef(DEFINITION);
     }
 
-    protected HistoryStore(HeapShare share) {
-        this.memory = new StoreMemory(share);
-        this.index = new SummaryIndex(memory);
-        this.wallClock = InstantSource.system();
+    @Override
+    public void configure(Map<String, ?> configs) {
+        history = new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY);
+        settings = StoreSettings.of(configs);
+        sweepLater();
     }
 
-    /**
-     * Creates a store with the given clocks and threads.
-     *
-     * @param clock see {@link TopologyDescriptionStore}
-     * @param background see {@link TopologyDescriptionStore}
-     * @param wallClock the clock for the time at which a description was pushed
-     */
-    protected HistoryStore(HeapShare share, LongSupplier clock, Executor background, InstantSource wallClock) {
-        super(clock, background);
-        this.memory = new StoreMemory(share);
-        this.index = new SummaryIndex(memory);
-        this.wallClock = wallClock;
-    }
-
-    /** Returns the monotonic time in milliseconds. Can be used as the clock of {@link TopologyDescriptionStore}. */
-    protected static long monotonicMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    public final StoreSettings settings() {
+        return settings;
     }
 
     /**
@@ -172,170 +172,125 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         return history;
     }
 
-    /** Returns the memory budget of this store. */
-    protected final StoreMemory memory() {
-        return memory;
+    /** Returns the heap for the stores of all clusters. */
+    protected final HeapShare share() {
+        return share;
     }
 
     /** Updates the time at which the group was last seen, after any proxy has stored it. */
-    protected final void updateLastSeen(String groupId, Instant seen) {
-        index.seen(groupId, seen);
+    public final void updateLastSeen(String groupId, Instant seen) {
+        index.update(groupId, summary -> summary.seen(seen));
     }
 
-    /**
-     * Registers a document that is in the store, no matter who wrote it. Call this only after {@code configure} of this
-     * class.
-     *
-     * @return false if there is no memory for another group
-     */
-    protected final boolean register(GroupSummary summary) {
-        if (!index.put(summary)) {
-            return false;
-        }
-        Duration unseen = Duration.between(summary.lastSeen(), wallClock.instant());
-        adopt(summary.groupId(), summary.id(), unseen.isNegative() ? Duration.ZERO : unseen);
-        return true;
+    /** Registers a document that is in the store, whoever wrote it. Returns false if the heap share is full. */
+    public final boolean register(GroupSummary summary) {
+        return index.put(summary);
     }
 
     /** Unregisters a group that no longer has a document in the store. */
-    protected final void unregister(String groupId) {
-        if (index.remove(groupId)) {
-            doubt(groupId);
+    public final void unregister(String groupId) {
+        index.remove(groupId);
+    }
+
+    /** Records a heartbeat, which keeps the descriptions of the group from expiring. */
+    public final void seen(String groupId) {
+        index.heartbeat(groupId, clock.millis());
+    }
+
+    /** Returns whether the store is known to have no description of the group's topology with this id. */
+    public final boolean lacks(String groupId, Uuid baseId) {
+        return isLoaded()
+                && summary(groupId)
+                        .map(newest -> !newest.baseId().equals(baseId))
+                        .orElseGet(() -> !mayContain(groupId));
+    }
+
+    /** Returns whether the group has no summary, although the store may have its document. */
+    public final boolean isOmitted(String groupId) {
+        return summary(groupId).isEmpty() && mayContain(groupId);
+    }
+
+    private boolean mayHave(String groupId) {
+        return summary(groupId).isPresent() || mayContain(groupId);
+    }
+
+    /**
+     * Makes a pushed description the newest one of its group.
+     *
+     * @return a future that fails with {@link TopologyDescriptionTooLargeException} if a retry cannot succeed
+     */
+    public final CompletableFuture<Void> add(
+            AuthorizableRequestContext context, String groupId, Uuid id, StreamsGroupTopologyDescription description) {
+        var version = DescriptionVersion.pushed(context, id, description, clock.instant());
+        // A description that could not be read back must not replace a readable one.
+        Optional<String> tooLarge = settings.sizeProblem(() -> TopologyNames.utf8Length(description))
+                .or(version.packed()::sizeProblem);
+        return tooLarge.isPresent()
+                ? CompletableFuture.failedFuture(new TopologyDescriptionTooLargeException(tooLarge.get()))
+                : inTurn(
+                        groupId,
+                        version,
+                        () -> read(groupId, history).thenCompose(before -> write(groupId, before, version)));
+    }
+
+    private CompletableFuture<Void> write(String groupId, Optional<GroupDocument> before, DescriptionVersion version) {
+        Optional<GroupSummary> known = summary(groupId);
+        if (known.filter(newest ->
+                        newest.id().equals(version.id()) && newest.digest().equals(version.digest()))
+                .isPresent()) {
+            return CompletableFuture.completedFuture(null);
         }
-    }
-
-    @Override
-    public final Optional<GroupSummary> summary(String groupId) {
-        return index.find(groupId);
-    }
-
-    @Override
-    public void configure(Map<String, ?> configs) {
-        history = new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY);
-        super.configure(configs);
-    }
-
-    @Override
-    public final Uuid newestId(String groupId, Uuid baseId) {
-        return index.find(groupId)
-                .filter(known -> known.baseId().equals(baseId))
-                .map(GroupSummary::id)
-                .orElse(baseId);
-    }
-
-    @Override
-    protected final CompletableFuture<Void> store(
-            AuthorizableRequestContext requestContext,
-            String groupId,
-            Uuid topologyDescriptionId,
-            StreamsGroupTopologyDescription description) {
-        // Rejects a description that could not be read back, before it replaces a readable one.
-        PackedJson.checkUnpackable(description);
-        var version =
-                DescriptionVersion.pushed(requestContext, topologyDescriptionId, description, wallClock.instant());
-        StoreMemory.Work work = memory.work(version.bytes() + SummaryIndex.size(groupId));
-        return executor.submit(groupId, () -> ready().thenCompose(any -> store(groupId, version, work)))
-                .whenComplete((stored, failure) -> work.close());
-    }
-
-    private CompletableFuture<Void> store(String groupId, DescriptionVersion version, StoreMemory.Work work) {
-        return read(groupId, history).thenCompose(before -> {
-            before.ifPresent(document -> work.add(document.bytes()));
-            GroupDocument after = before.map(document -> document.with(version, history))
-                    .orElseGet(() -> GroupDocument.of(groupId, version))
-                    .trimmed();
-            if (reportsLocalChanges()) {
-                return put(after);
+        GroupDocument after = before.map(document -> document.with(version, history))
+                .orElseGet(() -> GroupDocument.of(groupId, version))
+                .trimmed();
+        if (reportsLocalChanges()) {
+            return put(after);
+        }
+        // A new group gets its place in the index first, but only counts as stored after the write.
+        if (known.isEmpty() && !register(after.summary().withoutId())) {
+            return CompletableFuture.failedFuture(StoreFullException.of(share));
+        }
+        return put(after).whenComplete((stored, failure) -> {
+            if (failure == null) {
+                register(after.summary());
+            } else if (known.isEmpty()) {
+                unregister(groupId);
             }
-            boolean isNew = !index.has(groupId);
-            if (isNew && !index.put(after.summary())) {
-                return CompletableFuture.failedFuture(memory.full(SummaryIndex.size(groupId)));
-            }
-            return put(after).whenComplete((stored, failure) -> {
-                if (failure == null) {
-                    index.put(after.summary());
-                } else if (isNew) {
-                    index.remove(groupId);
-                }
-            });
         });
     }
 
-    @Override
-    protected final CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
-            String groupId, Uuid topologyDescriptionId) {
-        return whenReady(groupId, () -> {
-            Optional<GroupSummary> known = index.find(groupId);
-            boolean mayBeStored = known.map(summary -> summary.id().equals(topologyDescriptionId))
-                    .orElseGet(() -> mayContain(groupId));
-            return mayBeStored
-                    ? executor.submit(groupId, () -> current(groupId, topologyDescriptionId))
-                    : CompletableFuture.completedFuture(null);
-        });
-    }
-
-    /** Uses the summaries in memory if possible, because heartbeats may call this on an event loop. */
-    @Override
-    protected final CompletableFuture<Boolean> has(String groupId, Uuid topologyDescriptionId) {
-        return whenReady(groupId, () -> {
-            Optional<GroupSummary> known = index.find(groupId);
-            return known.isEmpty() && mayContain(groupId)
-                    ? super.has(groupId, topologyDescriptionId)
-                    : CompletableFuture.completedFuture(
-                            known.filter(summary -> summary.id().equals(topologyDescriptionId))
-                                    .isPresent());
-        });
-    }
-
-    private <T extends @Nullable Object> CompletableFuture<T> whenReady(
-            String groupId, Supplier<CompletableFuture<T>> call) {
-        return limited(groupId, () -> ready().thenCompose(any -> call.get()));
-    }
-
-    /** Starts a call that may have to wait until the store has been read. Fails if too many calls are waiting. */
-    private <T extends @Nullable Object> CompletableFuture<T> limited(
-            String groupId, Supplier<CompletableFuture<T>> call) {
-        if (isLoaded()) {
-            return call.get();
-        }
-        long bytes = BYTES_PER_WAITING_CALL + (long) Character.BYTES * groupId.length();
-        if (!memory.tryAcquireForWork(bytes)) {
-            return CompletableFuture.failedFuture(memory.full(bytes));
-        }
-        return call.get().whenComplete((result, failure) -> memory.release(bytes));
-    }
-
-    private CompletableFuture<@Nullable StreamsGroupTopologyDescription> current(String groupId, Uuid id) {
-        return read(groupId, 1).thenCompose(document -> {
-            Optional<DescriptionVersion> current = document.map(GroupDocument::current)
-                    .filter(version -> version.id().equals(id));
-            if (current.isEmpty()) {
+    /** Reads the newest description of a group. Completes with null unless it describes the topology with this id. */
+    public final CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(String groupId, Uuid baseId) {
+        return inTurn(groupId, baseId, () -> {
+            if (lacks(groupId, baseId)) {
                 return CompletableFuture.completedFuture(null);
             }
-            try {
-                return CompletableFuture.completedFuture(current.get().unpack());
-            } catch (DamagedDocumentException e) {
-                requestAgain(groupId, e);
-                return CompletableFuture.completedFuture(null);
-            }
+            return read(groupId, 1)
+                    .thenApply(document -> document.map(GroupDocument::current)
+                            .filter(version -> version.baseId().equals(baseId))
+                            .flatMap(version -> unpack(groupId, version))
+                            .orElse(null));
         });
     }
 
-    /** Requests the newest description again after it was altered in the store. The rest of the history is kept. */
-    private void requestAgain(String groupId, DamagedDocumentException damage) {
-        warnings.warn(
-                "altered",
-                "The stored topology description of group {} is damaged. Topoxy will request it again. Cause: {}",
-                LogText.quoted(groupId),
-                String.valueOf(damage.getMessage()));
-        boolean unused =
-                index.find(groupId).map(known -> index.put(known.withoutId())).orElse(false);
-        doubt(groupId);
+    /** Unpacks the newest description. If it was altered in the store, it counts as missing from now on. */
+    private Optional<StreamsGroupTopologyDescription> unpack(String groupId, DescriptionVersion version) {
+        try {
+            return Optional.of(version.unpack());
+        } catch (DamagedDocumentException e) {
+            warnings.warn(
+                    "altered",
+                    "The stored topology description of group {} is damaged. Topoxy will request it again. Cause: {}",
+                    LogText.quoted(groupId),
+                    String.valueOf(e.getMessage()));
+            index.update(groupId, GroupSummary::withoutId);
+            return Optional.empty();
+        }
     }
 
     /** Reads the document. If it turns out to be unreadable, the group starts with an empty history. */
     private CompletableFuture<Optional<GroupDocument>> read(String groupId, int versions) {
-        if (!index.has(groupId) && !mayContain(groupId)) {
+        if (!mayHave(groupId)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return fetch(groupId, versions).thenApply(document -> {
@@ -346,82 +301,52 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         });
     }
 
-    @Override
-    protected final CompletableFuture<Void> remove(String groupId) {
-        return limited(
-                groupId, () -> executor.submit(groupId, () -> ready().thenCompose(any -> deleteIfStored(groupId))));
+    /** Removes all descriptions of a group, if there are any. */
+    public final CompletableFuture<Void> remove(String groupId) {
+        return inTurn(groupId, groupId, () -> {
+            if (!mayHave(groupId)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return reportsLocalChanges() ? delete(groupId) : delete(groupId).thenRun(() -> unregister(groupId));
+        });
     }
 
-    private CompletableFuture<Void> deleteIfStored(String groupId) {
-        if (!index.has(groupId) && !mayContain(groupId)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return delete(groupId).thenRun(() -> {
-            if (!reportsLocalChanges()) {
-                unregister(groupId);
-            }
-        });
+    final CompletableFuture<Void> storeLastSeen(String groupId, Instant seen) {
+        return inTurn(groupId, seen, () -> touch(groupId, seen).thenRun(() -> updateLastSeen(groupId, seen)));
     }
 
     /**
-     * Keeps the description if another proxy has seen the group recently, or may have seen it. The latter applies to
-     * groups for which {@link #register} found no memory.
+     * Runs an operation when the store has been read and the earlier operations of the group have ended.
+     *
+     * @param argument what the operation holds while it waits
      */
-    @Override
-    protected final CompletableFuture<Void> expire(String groupId) {
-        Optional<GroupSummary> known = index.find(groupId);
-        if (known.isPresent() && isExpired(known.get())) {
-            return throttle.run(() -> remove(groupId));
-        }
-        boolean unused = known.map(this::register).orElse(false);
-        return CompletableFuture.completedFuture(null);
+    private <T extends @Nullable Object> CompletableFuture<T> inTurn(
+            String groupId, Object argument, Supplier<CompletableFuture<T>> operation) {
+        return backlog.run(
+                Math.max(MIN_WAITING_BYTES, HeapSize.of(List.of(groupId, argument))),
+                () -> turns.submit(groupId, () -> ready().thenCompose(any -> operation.get())));
     }
 
-    /** Allows for the time by which the stored time of the last heartbeat may lag behind. */
-    private boolean isExpired(GroupSummary known) {
-        Duration limit = expiry().plus(expiry().dividedBy(KEEP_ALIVE_DIVISOR));
-        return known.lastSeen().plus(limit).isBefore(wallClock.instant());
+    private void sweepLater() {
+        CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS, sweeps)
+                .execute(() -> {
+                    if (!closed) {
+                        sweepLater();
+                        sweep();
+                    }
+                });
     }
 
-    /** Also expires groups that are no longer tracked because there were too many. */
-    @Override
-    protected final void swept() {
-        index.groups(known -> isExpired(known) && !isTracked(known.groupId()))
-                .forEach(groupId -> logFailure("remove the descriptions of an expired group", expire(groupId)));
-    }
-
-    @Override
-    protected final void seenUntracked(String groupId) {
-        index.find(groupId).ifPresent(known -> {
-            adopt(groupId, known.id());
-            if (!index.has(groupId)) {
-                // Its document was deleted at the same time.
-                doubt(groupId);
-            }
-        });
-    }
-
-    @Override
-    protected final void keepAlive(String groupId, Duration unseenFor) {
-        Instant seen = wallClock.instant().minus(unseenFor);
-        Instant limit = seen.minus(expiry().dividedBy(KEEP_ALIVE_DIVISOR));
-        boolean isOutdated = index.find(groupId)
-                .filter(known -> !known.lastSeen().isAfter(limit))
-                .isPresent();
-        if (isOutdated) {
-            logFailure(
-                    "store the time of a group's last heartbeat",
-                    throttle.run(() -> executor.submit(
-                            groupId, () -> touch(groupId, seen).thenRun(() -> updateLastSeen(groupId, seen)))));
+    /** Expires groups, unless the store may not have read the times of their last heartbeats yet. */
+    final void sweep() {
+        if (isLoaded()) {
+            new ExpirySweep(this, index, clock).run();
         }
     }
 
-    /** Logs a failed change of a sweep. A later sweep retries it. */
-    private void logFailure(String purpose, CompletableFuture<Void> change) {
-        CompletableFuture<Void> unused = change.exceptionally(failure -> {
-            warnings.warn(purpose, "Cannot {}. Topoxy will retry later.", purpose, failure);
-            return null;
-        });
+    @Override
+    public final Optional<GroupSummary> summary(String groupId) {
+        return index.find(groupId);
     }
 
     @Override
@@ -431,7 +356,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     @Override
     public final boolean remembers(String groupId) {
-        return !isLoaded() || index.has(groupId) || mayContain(groupId) || isTracked(groupId);
+        return !isLoaded() || mayHave(groupId);
     }
 
     @Override
@@ -441,7 +366,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     @Override
     public final Optional<GroupDocument> document(String groupId) {
-        return executor.submit(groupId, () -> read(groupId, history))
+        return turns.submit(groupId, () -> read(groupId, history))
                 .copy()
                 .orTimeout(DOCUMENT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
@@ -452,27 +377,21 @@ public abstract class HistoryStore extends TopologyDescriptionStore
         if (history == 1) {
             return;
         }
-        CompletableFuture<Void> unused = reject(groupId, version).exceptionally(failure -> {
+        // The last quarter of the memory is for versions that run.
+        CompletableFuture<Void> adding = share.used() >= share.capacity() / 4 * 3
+                ? CompletableFuture.failedFuture(StoreFullException.of(share))
+                : inTurn(groupId, version, () -> ready().thenComposeAsync(any -> reject(groupId, version), rejections));
+        CompletableFuture<Void> unused = adding.exceptionally(failure -> {
             warnings.warn(
                     "rejected",
                     "Cannot add a rejected version to the history of group {}: {}",
                     LogText.quoted(groupId),
-                    String.valueOf(failure instanceof CompletionException ? failure.getCause() : failure));
+                    String.valueOf(Errors.maybeUnwrapException(failure)));
             return null;
         });
     }
 
     private CompletableFuture<Void> reject(String groupId, RejectedVersion version) {
-        long bytes = version.bytes() + SummaryIndex.size(groupId);
-        // The last quarter of the memory is for versions that run.
-        if (!memory.hasRoom() || !memory.tryAcquireForWork(bytes)) {
-            return CompletableFuture.failedFuture(memory.full(bytes));
-        }
-        return executor.submit(groupId, () -> ready().thenComposeAsync(any -> store(groupId, version), rejections))
-                .whenComplete((stored, failure) -> memory.release(bytes));
-    }
-
-    private CompletableFuture<Void> store(String groupId, RejectedVersion version) {
         return read(groupId, history)
                 .thenCompose(before -> before.map(
                                 document -> document.with(version).trimmed())
@@ -483,7 +402,7 @@ public abstract class HistoryStore extends TopologyDescriptionStore
 
     @Override
     public void close() {
-        super.close();
+        closed = true;
         index.clear();
     }
 }

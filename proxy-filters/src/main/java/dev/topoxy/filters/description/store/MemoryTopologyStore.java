@@ -1,12 +1,10 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.limit.HeapOwner;
+import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps descriptions in the heap. They are lost when the process ends, and only the proxy that received them can return
@@ -14,43 +12,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryTopologyStore extends HistoryStore {
 
-    private static final int BYTES_PER_ENTRY = 100;
-
-    private final ConcurrentHashMap<String, PackedJson> documents = new ConcurrentHashMap<>();
-
-    /** Creates a store that uses the heap share of stores in this process. */
-    public MemoryTopologyStore() {
-        this(HeapShare.of(HeapOwner.STORE));
-    }
+    private final BoundedMap<String, PackedJson> documents;
 
     public MemoryTopologyStore(HeapShare share) {
-        // Nothing here blocks. Running tasks directly lets even the first heartbeat of a group use the stored state.
-        super(share, HistoryStore::monotonicMillis, Runnable::run, InstantSource.system());
+        super(share, InstantSource.system());
+        this.documents = new BoundedMap<>(share);
     }
 
     @Override
     protected CompletableFuture<Void> put(GroupDocument document) {
-        PackedJson packed = PackedJson.written(json -> GroupDocumentJson.write(document, json));
-        PackedJson before = documents.get(document.groupId());
-        long growth = size(packed) - size(before);
-        if (growth > 0 && !memory().tryAcquireForStorage(growth)) {
-            return CompletableFuture.failedFuture(memory().full(growth));
-        }
-        documents.put(document.groupId(), packed);
-        if (growth < 0) {
-            memory().release(-growth);
-        }
-        return CompletableFuture.completedFuture(null);
+        return documents.tryPut(document.groupId(), PackedJson.written(json -> GroupDocumentJson.write(document, json)))
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(StoreFullException.of(share()));
     }
 
     @Override
     protected CompletableFuture<Void> delete(String groupId) {
-        memory().release(size(documents.remove(groupId)));
+        documents.remove(groupId);
         return CompletableFuture.completedFuture(null);
-    }
-
-    private static long size(@Nullable PackedJson packed) {
-        return packed == null ? 0 : BYTES_PER_ENTRY + packed.bytes();
     }
 
     @Override
@@ -69,6 +48,6 @@ public final class MemoryTopologyStore extends HistoryStore {
     @Override
     public void close() {
         super.close();
-        documents.keySet().forEach(this::delete);
+        documents.clear();
     }
 }

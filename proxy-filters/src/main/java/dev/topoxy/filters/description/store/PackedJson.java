@@ -3,16 +3,15 @@ package dev.topoxy.filters.description.store;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import dev.topoxy.core.limit.HeapOwner;
-import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.topology.DescriptionJson;
-import dev.topoxy.filters.topology.DescriptionTooLargeException;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -23,9 +22,16 @@ public final class PackedJson {
 
     static final JsonFactory FACTORY = new JsonFactory();
 
-    /** Heap limit for an unpacked description. A larger one could not be returned to a client. */
-    private static final long MAX_UNPACKED_BYTES =
-            HeapShare.of(HeapOwner.RESPONSES).capacity();
+    /**
+     * The limit for an unpacked description, against decompression bombs. It must not fall below 8 % of the heap, which
+     * released versions have accepted.
+     */
+    private static final long MAX_UNPACKED_BYTES = Runtime.getRuntime().maxMemory() / 10;
+
+    /** What each object and each string of the JSON counts towards that limit, in addition to its characters. */
+    private static final int OBJECT_BYTES = 250;
+
+    private static final int STRING_BYTES = 100;
 
     private static final Object UNPACKING = new Object();
 
@@ -40,19 +46,6 @@ public final class PackedJson {
     /** Packs existing JSON. */
     public static PackedJson of(byte[] json) {
         return pack(out -> out.write(json));
-    }
-
-    /**
-     * Checks that the description can be unpacked after it has been packed.
-     *
-     * @throws TopologyDescriptionTooLargeException if the description takes more heap than the proxy can spare
-     */
-    static void checkUnpackable(StreamsGroupTopologyDescription description) {
-        try {
-            DescriptionJson.checkReadable(description, MAX_UNPACKED_BYTES);
-        } catch (DescriptionTooLargeException e) {
-            throw new TopologyDescriptionTooLargeException(String.valueOf(e.getMessage()));
-        }
     }
 
     public static PackedJson of(StreamsGroupTopologyDescription description) {
@@ -92,30 +85,48 @@ public final class PackedJson {
      * @throws TopologyDescriptionTooLargeException if the description takes more heap than the proxy can spare
      */
     public StreamsGroupTopologyDescription description() throws DamagedDocumentException {
-        return description(MAX_UNPACKED_BYTES);
-    }
-
-    StreamsGroupTopologyDescription description(long maxHeapBytes) throws DamagedDocumentException {
+        sizeProblem().ifPresent(problem -> {
+            throw new TopologyDescriptionTooLargeException(problem);
+        });
         synchronized (UNPACKING) {
-            try (JsonParser json = FACTORY.createParser(open())) {
-                json.nextToken();
-                return DescriptionJson.read(json, maxHeapBytes);
-            } catch (DescriptionTooLargeException e) {
-                throw new TopologyDescriptionTooLargeException(String.valueOf(e.getMessage()));
+            try (InputStream json = open()) {
+                return DescriptionJson.read(json);
             } catch (IOException e) {
                 throw new DamagedDocumentException("not a topology description", e);
             }
         }
     }
 
+    /** Returns the error message for a description that is too large to be unpacked. */
+    Optional<String> sizeProblem() {
+        return sizeProblem(MAX_UNPACKED_BYTES);
+    }
+
+    Optional<String> sizeProblem(long maxHeapBytes) {
+        if (jsonBytes * OBJECT_BYTES <= maxHeapBytes) {
+            return Optional.empty();
+        }
+        long bytes = 0;
+        try (JsonParser json = FACTORY.createParser(open())) {
+            for (JsonToken token = json.nextToken(); token != null && bytes <= maxHeapBytes; token = json.nextToken()) {
+                bytes += switch (token) {
+                    case START_OBJECT -> OBJECT_BYTES;
+                    case VALUE_STRING -> STRING_BYTES + 2L * json.getTextLength();
+                    default -> 0;
+                };
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes <= maxHeapBytes
+                ? Optional.empty()
+                : Optional.of("The topology description takes more than the " + maxHeapBytes
+                        + " bytes of heap that the proxy can spare for one. Raise -Xmx.");
+    }
+
     /** Returns the JSON in UTF-8 as a stream that decompresses while it is read. */
     public InputStream open() {
         return new InflaterInputStream(new ByteArrayInputStream(deflated));
-    }
-
-    /** Returns the size of the compressed JSON in bytes, excluding object headers. */
-    public int bytes() {
-        return deflated.length;
     }
 
     /** Returns the size of the uncompressed JSON in bytes. */

@@ -20,9 +20,4 @@ public record RejectedVersion(DescriptionVersion version, String reason) {
             reason = reason.substring(0, Character.isLowSurrogate(reason.charAt(end)) ? end - 1 : end) + ELLIPSIS;
         }
     }
-
-    /** Returns the approximate heap size in bytes. */
-    long bytes() {
-        return version.bytes() + (long) Character.BYTES * reason.length();
-    }
 }

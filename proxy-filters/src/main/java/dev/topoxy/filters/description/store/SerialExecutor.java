@@ -3,6 +3,7 @@ package dev.topoxy.filters.description.store;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of each group one at a time, in the order of their submission. Tasks of different groups do not wait
@@ -18,12 +19,12 @@ final class SerialExecutor {
      *
      * @param work the task; may block, but must complete, or all later tasks of the group wait forever
      */
-    <T> CompletableFuture<T> submit(String groupId, Supplier<CompletableFuture<T>> work) {
+    <T extends @Nullable Object> CompletableFuture<T> submit(String groupId, Supplier<CompletableFuture<T>> work) {
         var result = new CompletableFuture<T>();
         CompletableFuture<?> before = last.put(groupId, result);
         CompletableFuture<?> start = before == null ? CompletableFuture.completedFuture(null) : before;
         CompletableFuture<Void> unused = start.handle((done, failure) -> null)
-                .thenCompose(turn -> run(work))
+                .thenCompose(turn -> work.get())
                 .handle((value, failure) -> {
                     last.remove(groupId, result);
                     if (failure == null) {
@@ -34,13 +35,5 @@ final class SerialExecutor {
                     return null;
                 });
         return result;
-    }
-
-    private static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
-        try {
-            return work.get();
-        } catch (Throwable failure) {
-            return CompletableFuture.failedFuture(failure);
-        }
     }
 }

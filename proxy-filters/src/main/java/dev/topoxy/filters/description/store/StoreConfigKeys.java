@@ -1,6 +1,6 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.plugin.TopologyDescriptionStore;
+import dev.topoxy.filters.description.push.StoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The settings of a store, to validate a configuration before the store is created. Stores are plugins, so they define
+ * The settings of a store, to validate a configuration before the store is created. Like plugins, stores define
  * their settings with Kafka's {@link ConfigDef}, and pass some of them on to Kafka clients. The schema of the proxy has
  * sections and positions in files, which {@link ConfigDef} does not support.
  */
@@ -107,7 +107,7 @@ public final class StoreConfigKeys {
     /** Returns the problem with the configuration as a whole, if there is one. Each value must be valid. */
     public Optional<String> findConflict(Map<String, String> config) {
         try {
-            TopologyDescriptionStore.check(config);
+            StoreSettings unused = StoreSettings.of(config);
             crossCheck.accept(config);
             return Optional.empty();
         } catch (ConfigException e) {

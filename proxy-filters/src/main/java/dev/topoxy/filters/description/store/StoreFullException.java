@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description.store;
 
+import dev.topoxy.core.limit.HeapShare;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Thrown when the heap share of the stores is full. Stored descriptions are kept, and a retry may succeed. */
@@ -9,5 +10,10 @@ public final class StoreFullException extends RetriableException {
 
     public StoreFullException(String message) {
         super(message);
+    }
+
+    static StoreFullException of(HeapShare share) {
+        return new StoreFullException("The store for topology descriptions is full: " + share.used() + " of "
+                + share.capacity() + " bytes of heap are in use. Raise -Xmx.");
     }
 }

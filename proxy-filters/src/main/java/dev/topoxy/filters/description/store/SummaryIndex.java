@@ -1,77 +1,78 @@
 package dev.topoxy.filters.description.store;
 
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
-/** The summaries of the groups in a store, as far as memory allows. Thread-safe and non-blocking. */
+/**
+ * The summaries of the groups in a store, as far as memory allows, and the time of their last heartbeat at this proxy.
+ * A summary is never evicted. Thread-safe and non-blocking.
+ */
 final class SummaryIndex {
 
-    /** Heap bytes per group, excluding its id. Includes what a store may keep in addition to the summary. */
-    private static final int BYTES_PER_GROUP = 460;
+    /** A group. Its size does not change, so it is measured once. */
+    static final class Entry {
+        private volatile GroupSummary summary;
+        private volatile long heartbeatMs = Long.MIN_VALUE;
 
-    private final ConcurrentHashMap<String, GroupSummary> summaries = new ConcurrentHashMap<>();
-    private final StoreMemory memory;
+        private Entry(GroupSummary summary) {
+            this.summary = summary;
+        }
 
-    SummaryIndex(StoreMemory memory) {
-        this.memory = memory;
+        GroupSummary summary() {
+            return summary;
+        }
+
+        /** Returns the time of the last heartbeat at this proxy, or a time long ago if there was none. */
+        Instant heartbeat() {
+            return Instant.ofEpochMilli(heartbeatMs);
+        }
+    }
+
+    private final BoundedMap<String, Entry> groups;
+
+    SummaryIndex(HeapShare share) {
+        this.groups = new BoundedMap<>(share);
+    }
+
+    Optional<Entry> entry(String groupId) {
+        return Optional.ofNullable(groups.get(groupId));
     }
 
     Optional<GroupSummary> find(String groupId) {
-        return Optional.ofNullable(summaries.get(groupId));
-    }
-
-    boolean has(String groupId) {
-        return summaries.containsKey(groupId);
+        return entry(groupId).map(Entry::summary);
     }
 
     /** Adds or replaces the summary of a group. Returns false if there is no memory for another group. */
-    boolean put(GroupSummary summary) {
-        String groupId = summary.groupId();
-        if (summaries.replace(groupId, summary) != null) {
-            return true;
-        }
-        if (!memory.tryAcquireForStorage(size(groupId))) {
-            return false;
-        }
-        if (summaries.put(groupId, summary) != null) {
-            memory.release(size(groupId));
-        }
-        return true;
+    synchronized boolean put(GroupSummary summary) {
+        return update(summary.groupId(), known -> summary) || groups.tryPut(summary.groupId(), new Entry(summary));
     }
 
-    /** Removes the summary of a group. Returns whether there was one. */
-    boolean remove(String groupId) {
-        boolean removed = summaries.remove(groupId) != null;
-        if (removed) {
-            memory.release(size(groupId));
+    /** Changes the summary of a group. Returns whether there is one. */
+    synchronized boolean update(String groupId, UnaryOperator<GroupSummary> change) {
+        Entry entry = groups.get(groupId);
+        if (entry != null) {
+            entry.summary = change.apply(entry.summary);
         }
-        return removed;
+        return entry != null;
+    }
+
+    void heartbeat(String groupId, long epochMs) {
+        entry(groupId).ifPresent(entry -> entry.heartbeatMs = epochMs);
+    }
+
+    void remove(String groupId) {
+        groups.remove(groupId);
     }
 
     void clear() {
-        summaries.keySet().forEach(this::remove);
-    }
-
-    void seen(String groupId, Instant when) {
-        summaries.computeIfPresent(groupId, (group, summary) -> summary.seen(when));
+        groups.clear();
     }
 
     List<String> groups() {
-        return List.copyOf(summaries.keySet());
-    }
-
-    List<String> groups(Predicate<GroupSummary> which) {
-        return summaries.values().stream()
-                .filter(which)
-                .map(GroupSummary::groupId)
-                .toList();
-    }
-
-    /** Returns the approximate heap size of a group's summary in bytes. */
-    static long size(String groupId) {
-        return BYTES_PER_GROUP + (long) Character.BYTES * groupId.length();
+        return groups.keys();
     }
 }

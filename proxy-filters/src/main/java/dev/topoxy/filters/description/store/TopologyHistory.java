@@ -15,7 +15,7 @@ public interface TopologyHistory {
     Optional<GroupSummary> summary(String groupId);
 
     /**
-     * Returns whether anything is known about the group, such as a description or a rejected push. Also returns true
+     * Returns whether anything is known about the group, such as a description. Also returns true
      * while the store is still loading. Does not block.
      */
     boolean remembers(String groupId);

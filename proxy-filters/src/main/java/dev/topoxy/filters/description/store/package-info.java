@@ -1,4 +1,7 @@
-/** The built-in stores. They use the same plugin interface as any other store. */
+/**
+ * The built-in description stores, which keep the history of each group in memory, in files or in a topic. Start at
+ * {@code HistoryStore}. {@code GroupDocumentJson} defines the stored format.
+ */
 @NullMarked
 package dev.topoxy.filters.description.store;
 

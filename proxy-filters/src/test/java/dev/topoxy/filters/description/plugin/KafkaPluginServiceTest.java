@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
@@ -19,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -94,9 +96,12 @@ class KafkaPluginServiceTest {
         var loaded = new LoadedPlugin("kafka-plugin", plugin, getClass().getClassLoader(), () -> {});
         return new KafkaPluginService(
                 plugin,
-                new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE),
                 new Backoff(30_000, 3_600_000, 0.2, () -> 0.5),
-                clock);
+                new AbstractDescriptionService.Parts(
+                        new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE),
+                        Optional.empty(),
+                        HeapShare.unlimited(),
+                        () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong())));
     }
 
     @AfterEach

@@ -8,7 +8,6 @@ import dev.topoxy.filters.description.DescribeTopics;
 import dev.topoxy.filters.description.NativeMode;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.filters.testkit.TestClient;
@@ -247,10 +246,10 @@ class PluginLoaderTest {
 
     @Test
     void a_plugin_on_the_class_path_is_found() throws Exception {
-        String name = MemoryTopologyStore.class.getName();
+        String name = ScriptedPlugin.class.getName();
         try (var service = TestServices.open(settings(name, Optional.empty()))) {
-            assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                    .isTrue();
+            assertThat(service).isInstanceOf(PluginService.class);
+assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         }
     }
 

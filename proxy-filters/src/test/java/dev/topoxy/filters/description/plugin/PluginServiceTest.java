@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.testkit.Descriptions;
@@ -56,6 +57,8 @@ class PluginServiceTest {
     private final List<String> events = Collections.synchronizedList(new ArrayList<>());
     private final List<PluginService> opened = new ArrayList<>();
 
+    private final HeapShare share = HeapShare.ofBytes(4 << 20);
+
     private PluginService service(Duration timeout, int threads, int queue) {
         return service(timeout, threads, queue, getClass().getClassLoader());
     }
@@ -63,7 +66,13 @@ class PluginServiceTest {
     private PluginService service(Duration timeout, int threads, int queue, ClassLoader loader) {
         PluginListener listener = (operation, nanos, failed) -> events.add(operation + (failed ? " failed" : ""));
         var loaded = new LoadedPlugin("scripted", plugin, loader, () -> {});
-        var service = new PluginService(plugin, new PluginCalls("c", loaded, timeout, threads, queue, listener));
+        var service = new PluginService(
+                plugin,
+                new AbstractDescriptionService.Parts(
+                        new PluginCalls("c", loaded, timeout, threads, queue, listener),
+                        Optional.empty(),
+                        share,
+                        System::nanoTime));
         opened.add(service);
         return service;
     }
@@ -467,6 +476,20 @@ class PluginServiceTest {
                             .versions())
                     .isEqualTo(4);
         }
+    }
+
+    @Test
+    void the_ids_of_replaced_descriptions_use_limited_memory() {
+        plugin.get = () -> CompletableFuture.completedFuture(DESCRIPTION);
+        PluginService service = service(Duration.ofSeconds(30), 1, 1, getClass().getClassLoader());
+
+        for (int i = 0; i < 200; i++) {
+            var topology = new TopologyVersion("x".repeat(30_000) + i, 0, VERSION.id());
+            service.refreshTopology(TestClient.ALICE, topology, Descriptions.withProcessor("other"))
+                    .join();
+        }
+
+        assertThat(share.used()).isBetween(share.capacity() / 2, share.capacity());
     }
 
     @Test

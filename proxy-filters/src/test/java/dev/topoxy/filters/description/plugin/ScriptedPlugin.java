@@ -10,7 +10,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /** A plugin with the interface of the proxy whose behaviour a test defines with functions. */
-final class ScriptedPlugin implements StreamsGroupTopologyDescriptionPlugin {
+public final class ScriptedPlugin implements StreamsGroupTopologyDescriptionPlugin {
 
     volatile Callable<Boolean> required = () -> false;
     volatile Callable<@Nullable CompletableFuture<Void>> set = () -> CompletableFuture.completedFuture(null);

@@ -3,13 +3,13 @@ package dev.topoxy.filters.description.push;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.push.DescriptionTracker.Decision;
 import dev.topoxy.filters.description.push.DescriptionTracker.LookUp;
 import dev.topoxy.filters.description.push.DescriptionTracker.Status;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.testkit.ManualClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -20,23 +20,24 @@ import org.junit.jupiter.api.Test;
 
 class DescriptionTrackerTest {
 
+    private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
 
     private final ManualClock clock = new ManualClock();
-    private final DescriptionTracker tracker =
-            new DescriptionTracker(LookUp.EVERY_ID, new Backoff(30_000, 3_600_000, 0.2, () -> 0.5), clock);
+    private final DescriptionTracker tracker = new DescriptionTracker(
+            LookUp.EVERY_ID, new Backoff(30_000, 3_600_000, 0.2, () -> 0.5), clock, HeapShare.unlimited(), NEVER);
 
     private void markMissing() {
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.LOOK_UP);
-        tracker.missing("g", FIRST);
+        tracker.lookedUp("g", FIRST, false);
     }
 
     @Test
     void the_store_is_checked_once_before_a_push_is_requested() {
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.LOOK_UP);
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.NO);
-        tracker.missing("g", FIRST);
+        tracker.lookedUp("g", FIRST, false);
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.ASK);
     }
 
@@ -111,7 +112,7 @@ class DescriptionTrackerTest {
         clock.advance(365L * 24 * 3_600_000);
         assertThat(tracker.ask("g", FIRST)).isEqualTo(Decision.NO);
         assertThat(tracker.ask("g", SECOND)).isEqualTo(Decision.LOOK_UP);
-        tracker.missing("g", SECOND);
+        tracker.lookedUp("g", SECOND, false);
         assertThat(tracker.ask("g", SECOND)).isEqualTo(Decision.ASK);
     }
 
@@ -129,10 +130,10 @@ class DescriptionTrackerTest {
     void results_for_an_old_id_do_not_affect_the_current_one() {
         markMissing();
         tracker.ask("g", SECOND);
-        tracker.missing("g", SECOND);
+        tracker.lookedUp("g", SECOND, false);
         tracker.rejected("g", FIRST);
         tracker.failed("g", FIRST);
-        tracker.found("g", FIRST);
+        tracker.lookedUp("g", FIRST, true);
         assertThat(tracker.ask("g", SECOND)).isEqualTo(Decision.ASK);
     }
 
@@ -147,7 +148,7 @@ class DescriptionTrackerTest {
     void the_result_of_a_lookup_is_ignored_during_a_push() {
         tracker.ask("g", FIRST);
         tracker.pushStarted("g", FIRST, 0);
-        tracker.found("g", FIRST);
+        tracker.lookedUp("g", FIRST, true);
         assertThat(tracker.status("g", FIRST)).isEqualTo(Status.ABSENT);
     }
 
@@ -199,8 +200,8 @@ class DescriptionTrackerTest {
 
     @Test
     void tracked_groups_with_long_names_use_limited_memory() {
-        DescriptionTracker small = new DescriptionTracker(
-                LookUp.EVERY_ID, Backoff.ofKafka(), clock, new HeapShare(HeapOwner.GROUPS, 1_000_000));
+        DescriptionTracker small =
+                new DescriptionTracker(LookUp.EVERY_ID, Backoff.ofKafka(), clock, HeapShare.ofBytes(1_000_000), NEVER);
         small.adopt("alive", FIRST, 0);
         for (int i = 0; i < 1_000; i++) {
             clock.advance(2_000);

@@ -2,7 +2,6 @@ package dev.topoxy.filters.description.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import java.io.BufferedReader;
@@ -41,7 +40,7 @@ class FileTopologyStoreKillTest {
                     pushFrom(before + 1, kill ? before + 1 + random.nextInt(PUSHES / KILLS) : PUSHES + 1, random);
             kills += kill ? 1 : 0;
         }
-        try (var store = new FileTopologyStore(HeapShare.of(HeapOwner.STORE))) {
+        try (var store = new FileTopologyStore(HeapShare.unlimited())) {
             store.configure(PushingProcess.settings(directory));
             for (int push = 1; push <= acknowledged; push++) {
                 GroupDocument document =

@@ -2,10 +2,8 @@ package dev.topoxy.filters.description.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.PushedBy;
-import dev.topoxy.filters.testkit.TestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,8 +28,8 @@ class FileTopologyStoreScaleTest {
     private static final int GROUPS = 10_000;
     private static final int NODES = 50;
 
-    /** Memory for stored descriptions with the default heap of 64 MB. */
-    private static final long DEFAULT_SHARE = 8_600_000;
+    /** Memory for stored descriptions with a heap of 128 MB. */
+    private static final long SHARE = 7_700_000;
 
     @TempDir
     Path directory;
@@ -68,15 +66,13 @@ class FileTopologyStoreScaleTest {
     }
 
     @Test
-    void ten_thousand_groups_fit_into_the_default_heap() throws Exception {
+    void ten_thousand_groups_fit_into_a_small_heap() throws Exception {
         write(GROUPS);
-        try (var store = new FileTopologyStore(new HeapShare(HeapOwner.STORE, DEFAULT_SHARE))) {
+        try (var store = new FileTopologyStore(HeapShare.ofBytes(SHARE))) {
             store.configure(Map.of("directory", directory.toString()));
             assertThat(store.groups()).hasSize(GROUPS);
             for (int i = 0; i < GROUPS; i++) {
-                Uuid newest = store.newestId(group(i), id(i));
-                assertThat(store.requiresTopologyPush(TestClient.ALICE, group(i), newest))
-                        .isFalse();
+                assertThat(store.lacks(group(i), id(i))).isFalse();
             }
         }
     }

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.PushedBy;
-import dev.topoxy.filters.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +35,7 @@ class FileTopologyStoreTest {
     private static final Uuid ID = new Uuid(1, 1);
     private static final Uuid OTHER = new Uuid(2, 2);
 
-    private static final HeapShare SHARE = new HeapShare(HeapOwner.STORE, 1 << 20);
+    private static final HeapShare SHARE = HeapShare.ofBytes(1 << 20);
 
     private final List<FileTopologyStore> opened = new ArrayList<>();
 
@@ -45,7 +43,7 @@ class FileTopologyStoreTest {
     Path temporary;
 
     private FileTopologyStore open(Path directory, String... settings) {
-        var store = new FileTopologyStore(SHARE, HistoryStore::monotonicMillis, Runnable::run, Instant::now);
+        var store = new FileTopologyStore(SHARE, Instant::now);
         Map<String, String> configs = new HashMap<>(Map.of("directory", directory.toString()));
         for (int i = 0; i < settings.length; i += 2) {
             configs.put(settings[i], settings[i + 1]);
@@ -66,12 +64,11 @@ class FileTopologyStoreTest {
     }
 
     private static CompletableFuture<Void> push(FileTopologyStore store, String group, Uuid id, String processor) {
-        return store.setTopology(new PushedBy("m1", 0, id), group, id, Descriptions.withProcessor(processor));
+        return store.add(new PushedBy("m1", 0, id), group, id, Descriptions.withProcessor(processor));
     }
 
     private static void assertStored(FileTopologyStore store, String group, Uuid id, String processor) {
-        assertThat(store.getTopology(TestClient.ALICE, group, id).join())
-                .isEqualTo(Descriptions.withProcessor(processor));
+        assertThat(store.load(group, id).join()).isEqualTo(Descriptions.withProcessor(processor));
     }
 
     private static Path file(Path directory, String group) {
@@ -90,10 +87,10 @@ class FileTopologyStoreTest {
         push(store, "g", ID, "a").join();
         push(store, "g", OTHER, "b").join();
         store = reopen(store, temporary);
-        assertThat(store.requiresTopologyPush(TestClient.ALICE, "g", OTHER)).isFalse();
+        assertThat(store.lacks("g", OTHER)).isFalse();
         assertStored(store, "g", OTHER, "b");
         assertThat(store.document("g").orElseThrow().versions()).hasSize(2);
-        assertThat(store.newestId("g", OTHER)).isEqualTo(OTHER);
+        assertThat(store.summary("g").orElseThrow().id()).isEqualTo(OTHER);
     }
 
     @Test
@@ -150,7 +147,7 @@ class FileTopologyStoreTest {
                 .contains(GroupFileName.of("bad") + ".damaged", GroupFileName.of("another") + ".damaged");
         assertStored(store, "good", ID, "a");
         assertThat(store.groups()).containsExactly("good");
-        assertThat(store.requiresTopologyPush(TestClient.ALICE, "bad", ID)).isTrue();
+        assertThat(store.lacks("bad", ID)).isTrue();
         push(store, "bad", ID, "b").join();
         assertStored(store, "bad", ID, "b");
     }
@@ -162,9 +159,9 @@ class FileTopologyStoreTest {
         Path file = file(temporary, "g");
         Files.writeString(file, Files.readString(file).replace("topic-in", "topic-ix"));
         store = reopen(store, temporary);
-        assertThat(store.requiresTopologyPush(TestClient.ALICE, "g", ID)).isFalse();
-        assertThat(store.getTopology(TestClient.ALICE, "g", ID)).isCompletedWithValue(null);
-        assertThat(store.requiresTopologyPush(TestClient.ALICE, "g", ID)).isTrue();
+        assertThat(store.lacks("g", ID)).isFalse();
+        assertThat(store.load("g", ID)).isCompletedWithValue(null);
+        assertThat(store.lacks("g", ID)).isTrue();
         push(store, "g", ID, "a").join();
         assertStored(store, "g", ID, "a");
     }
@@ -202,7 +199,7 @@ class FileTopologyStoreTest {
         Files.writeString(file, "{\"format\":2}");
         FileTopologyStore store = open(temporary);
         assertThat(Files.readString(file)).isEqualTo("{\"format\":2}");
-        assertThat(store.requiresTopologyPush(TestClient.ALICE, "g", ID)).isTrue();
+        assertThat(store.lacks("g", ID)).isTrue();
         push(store, "g", ID, "a").join();
         assertStored(store, "g", ID, "a");
     }
@@ -239,9 +236,9 @@ class FileTopologyStoreTest {
     void the_file_of_a_deleted_group_is_deleted() throws Exception {
         FileTopologyStore store = open(temporary);
         push(store, "g", ID, "a").join();
-        store.deleteTopology(TestClient.ALICE, "g").join();
+        store.remove("g").join();
         assertThat(names(temporary)).containsExactly(".lock");
-        store.deleteTopology(TestClient.ALICE, "g").join();
+        store.remove("g").join();
     }
 
     @Test
@@ -266,8 +263,8 @@ class FileTopologyStoreTest {
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> {
-                    assertThat(expiring.requiresTopologyPush(TestClient.ALICE, "live", ID))
-                            .isFalse();
+                    expiring.seen("live");
+                    assertThat(expiring.lacks("live", ID)).isFalse();
                     return !expiring.groups().contains("old");
                 });
         assertThat(expiring.groups()).containsExactly("live");

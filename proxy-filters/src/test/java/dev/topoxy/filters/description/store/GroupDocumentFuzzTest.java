@@ -6,10 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Optional;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Reads random bytes as a stored document. The full and the summary reader must either agree on the result or both
- * report damage.
- */
+/** Reads random bytes as a stored document. Whatever can be read in full must have the same summary when read as one. */
 class GroupDocumentFuzzTest {
 
     @FuzzTest(maxDuration = "3s")
@@ -19,6 +16,14 @@ class GroupDocumentFuzzTest {
         Optional<GroupDocument> document = document(bytes);
         if (document.isPresent()) {
             GroupDocument read = document.get();
+            // A full read skips the versions beyond the size limit, which a summary counts.
+            int versions = summary.orElseThrow().versions();
+            assertThat(versions).isGreaterThanOrEqualTo(read.versions().size());
+            assertThat(summary)
+                    .contains(read.summary(
+                            bytes.length < GroupDocument.MAX_JSON_BYTES
+                                    ? read.versions().size()
+                                    : versions));
             assertThat(GroupDocumentJson.read(GroupDocumentJson.write(read))).contains(read);
             assertThat(GroupFileName.isValid(GroupFileName.of(read.groupId()))).isTrue();
             assertThat(GroupDocumentJson.readSummary(GroupDocumentJson.write(read)))

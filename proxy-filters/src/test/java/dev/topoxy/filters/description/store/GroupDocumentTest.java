@@ -2,17 +2,15 @@ package dev.topoxy.filters.description.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PushedBy;
-import dev.topoxy.filters.topology.DescriptionJson;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -167,30 +165,34 @@ class GroupDocumentTest {
     }
 
     @Test
-    void a_description_that_would_use_too_much_heap_is_not_decompressed() {
+    void a_description_that_would_use_too_much_heap_is_recognized_in_its_packed_form() {
         List<Node> nodes = IntStream.range(0, 10_000)
                 .<Node>mapToObj(i -> new Sink(Integer.toString(i), Optional.empty(), Set.of()))
                 .toList();
         PackedJson packed =
                 PackedJson.of(new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
-        assertThat(packed.bytes()).isLessThan(100_000);
-        assertThatThrownBy(() -> packed.description(1_000_000))
-                .isInstanceOf(TopologyDescriptionTooLargeException.class)
-                .hasMessageContaining("1000000 bytes of heap")
-                .hasMessageContaining("Raise -Xmx");
+        assertThat(HeapSize.of(packed)).isLessThan(100_000);
+        assertThat(packed.sizeProblem(1_000_000).orElseThrow()).contains("1000000 bytes of heap", "Raise -Xmx");
+        assertThat(packed.sizeProblem(4_000_000)).isEmpty();
     }
 
     @Test
-    void a_description_is_accepted_exactly_if_it_can_be_unpacked() {
-        PackedJson packed = PackedJson.of(ALL_KINDS);
-        Set<Boolean> results = new HashSet<>();
-        for (int limit : IntStream.range(0, 5_000).toArray()) {
-            boolean readable = catchThrowable(() -> packed.description(limit)) == null;
-            boolean accepted = catchThrowable(() -> DescriptionJson.checkReadable(ALL_KINDS, limit)) == null;
-            assertThat(accepted).as("limit %d", limit).isEqualTo(readable);
-            results.add(accepted);
-        }
-        assertThat(results).containsExactlyInAnyOrder(true, false);
+    void a_decompression_bomb_is_not_unpacked() {
+        int objects = (int) (Runtime.getRuntime().maxMemory() / 2_000);
+        String json = "{\"subtopologies\":[" + "{},".repeat(objects) + "{}]}";
+
+        assertThatThrownBy(PackedJson.of(json.getBytes(StandardCharsets.UTF_8))::description)
+                .isInstanceOf(TopologyDescriptionTooLargeException.class);
+    }
+
+    /** The limit for the heap does not count these values. */
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "1", "1.5", "true", "[]"})
+    void a_name_that_is_not_a_string_is_reported_as_damaged(String name) throws Exception {
+        String json = new String(PackedJson.of(ALL_KINDS).open().readAllBytes(), StandardCharsets.UTF_8);
+        byte[] altered = json.replace("\"in\"", name).getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(PackedJson.of(altered)::description).isInstanceOf(DamagedDocumentException.class);
     }
 
     @Test

@@ -3,13 +3,11 @@ package dev.topoxy.filters.description.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.push.StoreSettings;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.PushedBy;
-import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,15 +40,7 @@ class HistoryStoreTest {
         private CompletableFuture<Void> deletion = CompletableFuture.completedFuture(null);
 
         private MapStore(ManualClock clock) {
-            super(
-                    new HeapShare(HeapOwner.STORE, 1 << 20),
-                    clock,
-                    Runnable::run,
-                    () -> Instant.ofEpochMilli(clock.getAsLong()));
-        }
-
-        private void sweep() {
-            expireUnseenGroups();
+            super(HeapShare.ofBytes(1 << 20), () -> Instant.ofEpochMilli(clock.getAsLong()));
         }
 
         @Override
@@ -85,11 +75,12 @@ class HistoryStoreTest {
     }
 
     private CompletableFuture<Void> push(Uuid id, Uuid base, String processor) {
-        return store.setTopology(new PushedBy("m1", 0, base), "g", id, Descriptions.withProcessor(processor));
+        return store.add(new PushedBy("m1", 0, base), "g", id, Descriptions.withProcessor(processor));
     }
 
     private boolean pushRequested(Uuid id) {
-        return store.requiresTopologyPush(TestClient.ALICE, "g", id);
+        store.seen("g");
+        return store.lacks("g", id);
     }
 
     private GroupDocument document() {
@@ -117,7 +108,7 @@ class HistoryStoreTest {
         assertThat(newest.clientId()).isEqualTo("app-1");
         assertThat(newest.principal()).isEqualTo("User:alice");
         assertThat(newest.storedAt()).isEqualTo(Instant.ofEpochMilli(clock.getAsLong()));
-        assertThat(store.getTopology(TestClient.ALICE, "g", BASE)).isCompletedWithValue(null);
+        assertThat(store.load("g", BASE)).isCompletedWithValue(null);
     }
 
     @Test
@@ -133,14 +124,39 @@ class HistoryStoreTest {
     }
 
     @Test
-    void the_newest_id_of_a_topology_is_kept_in_memory() {
-        Uuid own = new Uuid(9, 9);
+    void the_newest_description_of_a_topology_is_found_by_the_id_of_the_topology() {
         push(BASE, BASE, "a").join();
-        assertThat(store.newestId("g", BASE)).isEqualTo(BASE);
-        push(own, BASE, "b").join();
-        assertThat(store.newestId("g", BASE)).isEqualTo(own);
-        assertThat(store.newestId("g", OTHER)).isEqualTo(OTHER);
-        assertThat(store.newestId("unknown", BASE)).isEqualTo(BASE);
+        push(new Uuid(9, 9), BASE, "b").join();
+
+        assertThat(store.load("g", BASE).join()).isEqualTo(Descriptions.withProcessor("b"));
+        assertThat(store.load("g", OTHER).join()).isNull();
+    }
+
+    @Test
+    void members_that_push_the_same_description_cause_one_write() {
+        store.hold = true;
+        CompletableFuture<Void> first = push(BASE, BASE, "a");
+        CompletableFuture<Void> second = push(BASE, BASE, "a");
+        assertThat(second).isNotDone();
+        assertThat(store.lacks("g", BASE)).isTrue();
+
+        store.puts.get(0).complete(null);
+
+        assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
+        assertThat(store.puts).hasSize(1);
+    }
+
+    @Test
+    void nothing_expires_before_the_store_has_been_read() {
+        push(BASE, BASE, "a").join();
+        store.ready = new CompletableFuture<>();
+        clock.advance(30 * 24 * HOUR);
+
+        store.sweep();
+        store.updateLastSeen("g", Instant.ofEpochMilli(clock.getAsLong()));
+        store.ready.complete(null);
+
+        assertThat(store.documents).containsKey("g");
     }
 
     /** The new group may have the same topology id. */
@@ -148,8 +164,8 @@ class HistoryStoreTest {
     void a_push_is_requested_from_a_group_that_returns_while_its_descriptions_are_deleted() {
         push(BASE, BASE, "a").join();
         store.deletion = new CompletableFuture<>();
-        CompletableFuture<Void> deleted = store.deleteTopology(TestClient.ALICE, "g");
-        store.onHeartbeat("g");
+        CompletableFuture<Void> deleted = store.remove("g");
+        store.seen("g");
         store.deletion.complete(null);
 
         assertThat(deleted).isCompleted();
@@ -162,7 +178,7 @@ class HistoryStoreTest {
         store.ready = new CompletableFuture<>();
         List<CompletableFuture<Void>> deletions = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            deletions.add(store.deleteTopology(TestClient.ALICE, "x".repeat(10_000) + i));
+            deletions.add(store.remove("x".repeat(10_000) + i));
         }
         assertThat(deletions)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
@@ -170,7 +186,7 @@ class HistoryStoreTest {
 
         store.ready.complete(null);
         assertThat(deletions).allMatch(CompletableFuture::isDone);
-        assertThat(store.deleteTopology(TestClient.ALICE, "g")).isCompleted();
+        assertThat(store.remove("g")).isCompleted();
     }
 
     @Test
@@ -193,12 +209,12 @@ class HistoryStoreTest {
         CompletableFuture<Void> failing = push(OTHER, OTHER, "b");
         store.puts.get(1).completeExceptionally(new IllegalStateException("disk full"));
         assertThat(failing).isCompletedExceptionally();
-        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
+        assertThat(store.load("g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
     }
 
     @Test
     void a_description_above_the_limit_is_rejected_and_the_history_is_kept() {
-        store.configure(Map.of(TopologyDescriptionStore.MAX_BYTES, "200"));
+        store.configure(Map.of(StoreSettings.MAX_BYTES, "200"));
         push(BASE, BASE, "a").join();
         push(BASE, BASE, "b").join();
         assertThat(pushRequested(OTHER)).isTrue();
@@ -206,7 +222,7 @@ class HistoryStoreTest {
         assertThat(push(OTHER, OTHER, "x".repeat(200))).isCompletedExceptionally();
 
         assertThat(document().versions()).hasSize(2);
-        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("b"));
+        assertThat(store.load("g", BASE).join()).isEqualTo(Descriptions.withProcessor("b"));
         store.close();
     }
 
@@ -216,7 +232,7 @@ class HistoryStoreTest {
         store.documents.put("g", elsewhere);
         store.register(elsewhere.summary());
         assertThat(pushRequested(BASE)).isFalse();
-        assertThat(store.getTopology(TestClient.ALICE, "g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
+        assertThat(store.load("g", BASE).join()).isEqualTo(Descriptions.withProcessor("a"));
 
         store.documents.remove("g");
         store.unregister("g");
@@ -228,7 +244,7 @@ class HistoryStoreTest {
         push(BASE, BASE, "a").join();
         assertThat(pushRequested(BASE)).isFalse();
         store.documents.remove("g");
-        assertThat(store.getTopology(TestClient.ALICE, "g", BASE)).isCompletedWithValue(null);
+        assertThat(store.load("g", BASE)).isCompletedWithValue(null);
         assertThat(pushRequested(BASE)).isTrue();
         push(BASE, BASE, "b").join();
         assertThat(document().versions()).hasSize(1);
@@ -261,7 +277,7 @@ class HistoryStoreTest {
         push(BASE, BASE, "a").join();
         for (int day = 0; day < 30; day++) {
             clock.advance(24 * HOUR);
-            store.onHeartbeat("g");
+            store.seen("g");
             store.sweep();
         }
         assertThat(store.documents).containsKey("g");

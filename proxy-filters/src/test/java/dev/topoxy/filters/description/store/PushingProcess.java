@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.PushedBy;
@@ -28,11 +27,11 @@ final class PushingProcess {
     }
 
     public static void main(String[] args) {
-        try (var store = new FileTopologyStore(HeapShare.of(HeapOwner.STORE))) {
+        try (var store = new FileTopologyStore(HeapShare.unlimited())) {
             store.configure(settings(Path.of(args[0])));
             for (int push = Integer.parseInt(args[1]); push <= Integer.parseInt(args[2]); push++) {
                 var context = new PushedBy("m" + push, 0, id(push));
-                store.setTopology(context, group(push), id(push), Descriptions.withProcessor("p" + push))
+                store.add(context, group(push), id(push), Descriptions.withProcessor("p" + push))
                         .join();
                 System.out.println(push);
             }

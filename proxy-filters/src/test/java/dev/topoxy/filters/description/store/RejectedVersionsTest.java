@@ -2,7 +2,6 @@ package dev.topoxy.filters.description.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.TestClient;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Rejected versions in the history of a group. */
 class RejectedVersionsTest {
 
-    private final HeapShare share = new HeapShare(HeapOwner.STORE, 1 << 20);
+    private final HeapShare share = HeapShare.ofBytes(1 << 20);
     private volatile Instant now = Instant.now();
     private FileTopologyStore store = create();
 
@@ -32,7 +31,7 @@ class RejectedVersionsTest {
     Path directory;
 
     private FileTopologyStore create() {
-        return new FileTopologyStore(share, HistoryStore::monotonicMillis, Runnable::run, () -> now);
+        return new FileTopologyStore(share, () -> now);
     }
 
     @BeforeEach
@@ -48,7 +47,7 @@ class RejectedVersionsTest {
     private Uuid run(String processor) {
         now = now.plusSeconds(1);
         Uuid id = Uuid.randomUuid();
-        store.setTopology(TestClient.ALICE, "g", id, Descriptions.withProcessor(processor))
+        store.add(TestClient.ALICE, "g", id, Descriptions.withProcessor(processor))
                 .join();
         return id;
     }
@@ -85,9 +84,8 @@ class RejectedVersionsTest {
         assertThat(document().rejected()).containsExactly(all.get(3), all.get(2), all.get(1));
         assertThat(document().rejected().get(0).version().description()).isEqualTo(Descriptions.withProcessor("f"));
         assertThat(document().versions()).isEqualTo(versions);
-        assertThat(store.getTopology(TestClient.ALICE, "g", running).join()).isEqualTo(Descriptions.withProcessor("b"));
-        assertThat(store.getTopology(TestClient.ALICE, "g", Uuid.ZERO_UUID).join())
-                .isNull();
+        assertThat(store.load("g", running).join()).isEqualTo(Descriptions.withProcessor("b"));
+        assertThat(store.load("g", Uuid.ZERO_UUID).join()).isNull();
     }
 
     @Test

@@ -2,9 +2,9 @@ package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.Backlog;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
-import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
@@ -13,6 +13,7 @@ import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * return the same one. Documents are cached in memory while there is plenty of room, and otherwise read from the topic
  * on demand. Calls wait until the topic has been read.
  */
-public final class KafkaTopologyStore extends HistoryStore {
+public final class KafkaTopologyStore extends HistoryStore implements TopicDocuments.Store {
 
     private static final long MIN_WRITE_DELAY_MS = 200;
     private static final long MAX_WRITE_DELAY_MS = 2_000;
@@ -49,6 +50,7 @@ public final class KafkaTopologyStore extends HistoryStore {
     private static final Logger log = LoggerFactory.getLogger(KafkaTopologyStore.class);
 
     private final String clusterServers;
+    private final Backlog writes;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile @Nullable SharedTopic topic;
@@ -66,7 +68,8 @@ public final class KafkaTopologyStore extends HistoryStore {
      *     another cluster
      */
     public KafkaTopologyStore(String clusterServers, HeapShare share) {
-        super(share);
+        super(share, InstantSource.system());
+        this.writes = new Backlog(share.capacity());
         this.clusterServers = clusterServers;
     }
 
@@ -79,8 +82,7 @@ public final class KafkaTopologyStore extends HistoryStore {
     public void configure(Map<String, ?> configs) {
         super.configure(configs);
         TopicSettings settings = TopicSettings.of(configs, clusterServers);
-        var contents =
-                new TopicDocuments(settings.topic(), history(), memory(), new RecordLookup(settings), new Callbacks());
+        var contents = new TopicDocuments(settings.topic(), history(), share(), new RecordLookup(settings), this);
         documents = contents;
         var opened = new SharedTopic(settings, contents);
         topic = opened;
@@ -113,7 +115,8 @@ public final class KafkaTopologyStore extends HistoryStore {
      * Writes the merged document after a random delay. All proxies have merged the same document, and usually the first
      * one writes it before the others try.
      */
-    private void writeMergedLater(String groupId) {
+    @Override
+    public void writeLater(String groupId) {
         if (unwritten.add(groupId)) {
             long delayMs = ThreadLocalRandom.current().nextLong(MIN_WRITE_DELAY_MS, MAX_WRITE_DELAY_MS);
             CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> writeMerged(groupId));
@@ -130,7 +133,7 @@ public final class KafkaTopologyStore extends HistoryStore {
                         document -> document.map(this::put).orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .exceptionally(failure -> {
                     log.debug("Cannot write a merged document. Retrying.", failure);
-                    writeMergedLater(groupId);
+                    writeLater(groupId);
                     return null;
                 });
     }
@@ -166,25 +169,23 @@ public final class KafkaTopologyStore extends HistoryStore {
     /** Writes the document. If it is too large for the topic, writes only its newest versions. */
     private CompletableFuture<TopicRecord> writeFitting(
             GroupDocument document, long after, Predicate<GroupDocument> mayShorten) {
-        long bytes = document.jsonBytes();
-        if (!memory().tryAcquireForWork(bytes)) {
-            return CompletableFuture.failedFuture(memory().full(bytes));
-        }
-        byte[] json = GroupDocumentJson.write(document);
-        var record = new ProducerRecord<>(topic().name(), topologyKey(document.groupId()), json);
+        return writes.run(document.jsonBytes(), () -> write(document, after)).exceptionallyCompose(failure -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (!(cause instanceof RecordTooLargeException)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return mayShorten.test(document)
+                    ? writeFitting(document.shortened(), after, mayShorten)
+                            .whenComplete((written, again) -> warnAboutShortening(written))
+                    : tooLarge(GroupDocumentJson.write(document).length);
+        });
+    }
+
+    private CompletableFuture<TopicRecord> write(GroupDocument document, long after) {
+        var record = new ProducerRecord<>(
+                topic().name(), topologyKey(document.groupId()), GroupDocumentJson.write(document));
         TopicRecord.addAfter(record, after);
-        return topic().write(record)
-                .whenComplete((written, failure) -> memory().release(bytes))
-                .exceptionallyCompose(failure -> {
-                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    if (!(cause instanceof RecordTooLargeException)) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    return mayShorten.test(document)
-                            ? writeFitting(document.shortened(), after, mayShorten)
-                                    .whenComplete((written, again) -> warnAboutShortening(written))
-                            : tooLarge(json.length);
-                });
+        return topic().write(record);
     }
 
     private void warnAboutShortening(@Nullable TopicRecord record) {
@@ -247,6 +248,11 @@ public final class KafkaTopologyStore extends HistoryStore {
     }
 
     @Override
+    public boolean isUpToDate() {
+        return topic().lag().complete().compareTo(UP_TO_DATE) < 0;
+    }
+
+    @Override
     public Optional<TopologyHistory.Lag> lag() {
         return Optional.of(topic().lag());
     }
@@ -270,35 +276,6 @@ public final class KafkaTopologyStore extends HistoryStore {
         TopicDocuments contents = documents;
         if (contents != null) {
             contents.close();
-        }
-    }
-
-    /** Applies the changes in the topic, no matter which proxy made them. */
-    private final class Callbacks implements TopicDocuments.Store {
-
-        @Override
-        public boolean register(GroupSummary summary) {
-            return KafkaTopologyStore.this.register(summary);
-        }
-
-        @Override
-        public void unregister(String groupId) {
-            KafkaTopologyStore.this.unregister(groupId);
-        }
-
-        @Override
-        public void updateLastSeen(String groupId, Instant seen) {
-            KafkaTopologyStore.this.updateLastSeen(groupId, seen);
-        }
-
-        @Override
-        public void writeLater(String groupId) {
-            writeMergedLater(groupId);
-        }
-
-        @Override
-        public boolean isUpToDate() {
-            return topic().lag().complete().compareTo(UP_TO_DATE) < 0;
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store.kafka;
 
-import dev.topoxy.filters.description.store.StoreMemory;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -11,25 +10,19 @@ import java.util.Set;
 final class OmittedGroups {
 
     private static final int MAX_GROUPS = 10_000;
-    private static final int BYTES_PER_GROUP = 64;
 
-    private final StoreMemory memory;
     private final Set<Long> hashes = new HashSet<>();
     private boolean tooMany;
 
     /** Whether there were too many omitted groups when the topic was last read. */
     private boolean tooManyBefore;
 
-    OmittedGroups(StoreMemory memory) {
-        this.memory = memory;
-    }
-
     synchronized void add(String groupId) {
         long hash = hash(groupId);
         if (tooMany || hashes.contains(hash)) {
             return;
         }
-        if (hashes.size() < MAX_GROUPS && memory.tryAcquireForWork(BYTES_PER_GROUP)) {
+        if (hashes.size() < MAX_GROUPS) {
             hashes.add(hash);
         } else {
             tooMany = true;
@@ -37,13 +30,10 @@ final class OmittedGroups {
     }
 
     synchronized void remove(String groupId) {
-        if (!hashes.isEmpty() && hashes.remove(hash(groupId))) {
-            memory.release(BYTES_PER_GROUP);
-        }
+        hashes.remove(hash(groupId));
     }
 
     synchronized void clear() {
-        memory.release((long) BYTES_PER_GROUP * hashes.size());
         hashes.clear();
         tooMany = false;
         tooManyBefore = false;

@@ -1,12 +1,13 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DamagedDocumentException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.PackedJson;
-import dev.topoxy.filters.description.store.StoreMemory;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,13 +36,22 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private final String topic;
     private final int history;
-    private final StoreMemory memory;
+    private final HeapShare share;
     private final Records records;
     private final Store store;
+
+    /** One position for each group in the index of the store, which bounds this map. */
     private final ConcurrentHashMap<String, TopicDocument> held = new ConcurrentHashMap<>();
+
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
-    private final OmittedGroups omitted;
+    private final OmittedGroups omitted = new OmittedGroups();
+
+    /** Copies of documents that can be read from the topic again. */
+    private final BoundedMap<TopicDocument, PackedJson> copies;
+
+    /** Merged documents that no record contains yet. */
+    private final BoundedMap<TopicDocument, PackedJson> unwritten;
 
     /** Reads documents that are not cached in memory. */
     @FunctionalInterface
@@ -85,11 +95,12 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      * @param history the maximum number of versions in a merged document
      * @param records closed with this object
      */
-    TopicDocuments(String topic, int history, StoreMemory memory, Records records, Store store) {
+    TopicDocuments(String topic, int history, HeapShare share, Records records, Store store) {
         this.topic = topic;
         this.history = history;
-        this.memory = memory;
-        this.omitted = new OmittedGroups(memory);
+        this.share = share;
+        this.copies = new BoundedMap<>(share.part(4));
+        this.unwritten = new BoundedMap<>(share);
         this.records = records;
         this.store = store;
     }
@@ -129,7 +140,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     private Optional<InputStream> open(TopicDocument found) {
-        return found.document()
+        return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
                 .map(PackedJson::open)
                 .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
     }
@@ -160,7 +171,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void release(@Nullable TopicDocument document) {
         if (document != null) {
-            memory.release(document.bytes());
+            copies.remove(document);
+            unwritten.remove(document);
         }
     }
 
@@ -229,7 +241,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     @Override
     public boolean shouldReread() {
-        if (omitted.isEmpty() || !memory.hasRoom()) {
+        if (omitted.isEmpty() || !hasRoom()) {
             return false;
         }
         omitted.readingAgain();
@@ -270,7 +282,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             }
         }
         String groupId = summary.groupId();
-        TopicDocument document = TopicDocument.of(copy(json), summary.digest(), record);
+        TopicDocument document = TopicDocument.of(summary.digest(), record, true);
+        copy(document, json);
         // The document comes first, because readers remove groups without a document from the index.
         TopicDocument previous = held.put(groupId, document);
         if (store.register(summary)) {
@@ -287,21 +300,27 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
     }
 
-    private Optional<PackedJson> copy(byte[] json) {
-        return Optional.of(json)
-                .filter(bytes -> memory.mayCache())
-                .map(PackedJson::of)
-                .filter(packed -> memory.tryAcquireForCache(packed.bytes()));
+    /** Keeps a copy while most of the share is free. Drops all copies when the index needs their memory. */
+    private void copy(TopicDocument document, byte[] json) {
+        if (share.used() < share.capacity() / 4) {
+            copies.tryPut(document, PackedJson.of(json));
+        } else if (!hasRoom()) {
+            copies.clear();
+        }
+    }
+
+    private boolean hasRoom() {
+        return share.used() < share.capacity() / 4 * 3;
     }
 
     /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
     private boolean holdMerged(GroupDocument merged, TopicRecord record) {
-        PackedJson packed = PackedJson.of(GroupDocumentJson.write(merged));
-        if (!memory.tryAcquireForStorage(packed.bytes())) {
+        GroupSummary summary = merged.summary();
+        TopicDocument document = TopicDocument.of(summary.digest(), record, false);
+        if (!unwritten.tryPut(document, PackedJson.of(GroupDocumentJson.write(merged)))) {
             return false;
         }
-        GroupSummary summary = merged.summary();
-        release(held.put(summary.groupId(), TopicDocument.merged(packed, summary.digest(), record)));
+        release(held.put(summary.groupId(), document));
         boolean unused = store.register(summary);
         store.writeLater(summary.groupId());
         return true;

@@ -3,11 +3,9 @@ package dev.topoxy.filters.description.store.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
-import dev.topoxy.filters.description.store.StoreMemory;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,9 +29,9 @@ class TopicDocumentsFuzzTest {
 
     private final Set<String> known = new TreeSet<>();
     private final Set<String> everKnown = new TreeSet<>();
-    private final HeapShare share = new HeapShare(HeapOwner.STORE, 1 << 20);
+    private final HeapShare share = HeapShare.ofBytes(1 << 20);
     private final TopicDocuments held = new TopicDocuments(
-            "t", HISTORY, new StoreMemory(share), (partition, offset) -> Optional.empty(), new TopicDocuments.Store() {
+            "t", HISTORY, share, (partition, offset) -> Optional.empty(), new TopicDocuments.Store() {
                 @Override
                 public boolean register(GroupSummary summary) {
                     known.add(summary.groupId());
@@ -85,11 +83,8 @@ class TopicDocumentsFuzzTest {
                 assertThat(held.find(group).isPresent()).isEqualTo(document.isPresent());
             }
         }
-        assertThat(share.used())
-                .isEqualTo(everKnown.stream()
-                        .flatMap(group -> held.find(group).stream())
-                        .mapToLong(TopicDocument::bytes)
-                        .sum());
+        assertThat(share.used() == 0)
+                .isEqualTo(everKnown.stream().allMatch(group -> held.find(group).isEmpty()));
         held.startOver();
         assertThat(share.used()).isZero();
     }

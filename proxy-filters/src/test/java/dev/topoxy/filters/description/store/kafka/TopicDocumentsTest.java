@@ -3,7 +3,6 @@ package dev.topoxy.filters.description.store.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
@@ -11,7 +10,6 @@ import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.RejectedVersion;
-import dev.topoxy.filters.description.store.StoreMemory;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import java.time.Instant;
@@ -36,11 +34,11 @@ class TopicDocumentsTest {
     private final Map<Long, byte[]> topic = new HashMap<>();
     private int maxGroups = Integer.MAX_VALUE;
     private boolean upToDate;
-    private HeapShare share = new HeapShare(HeapOwner.STORE, 1 << 20);
+    private HeapShare share = HeapShare.ofBytes(1 << 20);
     private TopicDocuments held = documents();
 
     private TopicDocuments documents() {
-        return new TopicDocuments("t", 10, new StoreMemory(share), this::lookUp, new TopicDocuments.Store() {
+        return new TopicDocuments("t", 10, share, this::lookUp, new TopicDocuments.Store() {
             @Override
             public boolean register(GroupSummary summary) {
                 return maxGroups-- > 0;
@@ -72,7 +70,7 @@ class TopicDocumentsTest {
 
     /** Simulates a proxy that has no heap left for copies of documents. */
     private void withoutMemory() {
-        share = new HeapShare(HeapOwner.STORE, 0);
+        share = HeapShare.ofBytes(0);
         held = documents();
     }
 

@@ -1,79 +1,105 @@
-package dev.topoxy.plugin;
+package dev.topoxy.filters.description.push;
 
+import dev.topoxy.filters.support.Backoff;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings that every {@link TopologyDescriptionStore} supports. Times are in milliseconds. */
-record StoreSettings(
+/** The settings of the built-in stores and of plugins that extend the base class. Times are in milliseconds. */
+public record StoreSettings(
         long pushTimeoutMs, long backoffMs, long backoffMaxMs, double backoffJitter, long expiryMs, int maxBytes) {
+
+    public static final String PUSH_TIMEOUT_MS = "push.timeout.ms";
+    public static final String BACKOFF_MS = "push.backoff.ms";
+    public static final String BACKOFF_MAX_MS = "push.backoff.max.ms";
+    public static final String BACKOFF_JITTER = "push.backoff.jitter";
+    public static final String EXPIRY_MS = "expiry.ms";
+    public static final String MAX_BYTES = "max.bytes";
 
     private static final ConfigDef DEFINITION = new ConfigDef()
             .define(
-                    TopologyDescriptionStore.PUSH_TIMEOUT_MS,
+                    PUSH_TIMEOUT_MS,
                     ConfigDef.Type.LONG,
                     30_000L,
                     Range.atLeast(1),
                     Importance.LOW,
                     "Time limit for a push until another member is asked, in milliseconds.")
             .define(
-                    TopologyDescriptionStore.BACKOFF_MS,
+                    BACKOFF_MS,
                     ConfigDef.Type.LONG,
                     30_000L,
                     Range.atLeast(1),
                     Importance.LOW,
                     "Time until a group is asked again, in milliseconds. Doubles with each request and failed push.")
             .define(
-                    TopologyDescriptionStore.BACKOFF_MAX_MS,
+                    BACKOFF_MAX_MS,
                     ConfigDef.Type.LONG,
                     3_600_000L,
                     Range.atLeast(1),
                     Importance.LOW,
                     "Longest time until a group is asked again, in milliseconds.")
             .define(
-                    TopologyDescriptionStore.BACKOFF_JITTER,
+                    BACKOFF_JITTER,
                     ConfigDef.Type.DOUBLE,
                     0.2,
                     Range.between(0, 0.99),
                     Importance.LOW,
                     "Random part of the backoff. 0.2 gives 80 to 120 percent of the backoff.")
             .define(
-                    TopologyDescriptionStore.EXPIRY_MS,
+                    EXPIRY_MS,
                     ConfigDef.Type.LONG,
                     7 * 24 * 3_600_000L,
                     Range.atLeast(1),
                     Importance.MEDIUM,
                     "Time from the last heartbeat of a group until its description is deleted, in milliseconds.")
             .define(
-                    TopologyDescriptionStore.MAX_BYTES,
+                    MAX_BYTES,
                     ConfigDef.Type.INT,
                     0,
                     Range.atLeast(0),
                     Importance.MEDIUM,
                     "Maximum size of a stored description, in bytes. 0 means no limit.");
 
-    static ConfigDef definition() {
+    public static ConfigDef definition() {
         return new ConfigDef(DEFINITION);
     }
 
-    static StoreSettings of(Map<String, ?> configs) {
+    public static StoreSettings of(Map<String, ?> configs) {
         var config = new AbstractConfig(DEFINITION, configs, false);
         var settings = new StoreSettings(
-                config.getLong(TopologyDescriptionStore.PUSH_TIMEOUT_MS),
-                config.getLong(TopologyDescriptionStore.BACKOFF_MS),
-                config.getLong(TopologyDescriptionStore.BACKOFF_MAX_MS),
-                config.getDouble(TopologyDescriptionStore.BACKOFF_JITTER),
-                config.getLong(TopologyDescriptionStore.EXPIRY_MS),
-                config.getInt(TopologyDescriptionStore.MAX_BYTES));
+                config.getLong(PUSH_TIMEOUT_MS),
+                config.getLong(BACKOFF_MS),
+                config.getLong(BACKOFF_MAX_MS),
+                config.getDouble(BACKOFF_JITTER),
+                config.getLong(EXPIRY_MS),
+                config.getInt(MAX_BYTES));
         if (settings.backoffMaxMs < settings.backoffMs) {
             throw new ConfigException(
-                    TopologyDescriptionStore.BACKOFF_MAX_MS,
-                    settings.backoffMaxMs,
-                    "is less than " + TopologyDescriptionStore.BACKOFF_MS + " = " + settings.backoffMs);
+                    BACKOFF_MAX_MS, settings.backoffMaxMs, "is less than " + BACKOFF_MS + " = " + settings.backoffMs);
         }
         return settings;
+    }
+
+    public Backoff backoff() {
+        return Backoff.of(backoffMs, backoffMaxMs, backoffJitter);
+    }
+
+    /** Returns the time between two searches for expired groups, which is an hour at most. */
+    public long sweepIntervalMs() {
+        return Math.max(1, Math.min(3_600_000, expiryMs / 4));
+    }
+
+    /** Returns the error message for a description above {@link #maxBytes}. Only measures it if there is a limit. */
+    public Optional<String> sizeProblem(LongSupplier bytes) {
+        long size = maxBytes == 0 ? 0 : bytes.getAsLong();
+        return size <= maxBytes
+                ? Optional.empty()
+                : Optional.of("The topology description of " + size + " bytes is larger than " + MAX_BYTES + " = "
+                        + maxBytes + " of the plugin.");
     }
 }

@@ -1,0 +1,117 @@
+package dev.topoxy.filters.description.lineage;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.DamagedDocumentException;
+import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a job event to a data catalog for each stored description. The queue has one description per group, and drops
+ * the oldest one when it is full. If the catalog is unavailable or responds with 5xx or 429, the event goes to the end
+ * of the queue, so that it cannot hold up the others. Other errors are not retried. Thread-safe.
+ */
+public final class LineageExporter implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(LineageExporter.class);
+
+    private final String clusterName;
+    private final OpenLineageSettings settings;
+    private final JobEventWriter events;
+    private final HttpWorker<StoredDescription> worker;
+    private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
+    private final AtomicLong dropped = new AtomicLong();
+
+    /**
+     * Starts the export.
+     *
+     * @param share the heap of the description stores, of which the queue may use a quarter
+     */
+    public LineageExporter(String clusterName, OpenLineageSettings settings, Backoff backoff, HeapShare share) {
+        this.clusterName = clusterName;
+        this.settings = settings;
+        this.events = new JobEventWriter(settings.namespace(), settings.datasetNamespace());
+        var catalog = new HttpWorker.Target(
+                clusterName,
+                "lineage events",
+                settings.url(),
+                settings.token(),
+                settings.timeout(),
+                Map.of("Content-Type", "application/json"),
+                status -> status / 100 == 5 || status == 429);
+        this.worker = new HttpWorker<>(catalog, backoff, share.part(4));
+        worker.start("openlineage-" + clusterName, this::send);
+    }
+
+    /** Queues the event for a description that has been stored. Does not block. */
+    public void stored(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        enqueue(new StoredDescription(topology, PackedJson.of(description), Instant.now()));
+    }
+
+    private synchronized void enqueue(StoredDescription description) {
+        if (!worker.offer(description.groupId(), description)
+                || (worker.size() > settings.queue() && worker.poll().isPresent())) {
+            warnAboutDrop();
+        }
+    }
+
+    /** Queues a description again, unless a newer one has taken its place. */
+    private synchronized void retry(StoredDescription description) {
+        if (!worker.contains(description.groupId())
+                && (worker.size() >= settings.queue() || !worker.offer(description.groupId(), description))) {
+            warnAboutDrop();
+        }
+    }
+
+    private void warnAboutDrop() {
+        warnings.warn(
+                "dropped",
+                "Cluster '{}': dropped the lineage event of a group, because the queue or the heap share is full ({}"
+                        + " dropped in total). Raise openlineage.queue, which is {}, or -Xmx.",
+                clusterName,
+                dropped.incrementAndGet(),
+                settings.queue());
+    }
+
+    /** Returns the number of events that did not fit into the queue. */
+    long dropped() {
+        return dropped.get();
+    }
+
+    private void send(StoredDescription description) throws InterruptedException {
+        OptionalInt status;
+        try {
+            status = worker.post(events.write(description).getBytes(StandardCharsets.UTF_8));
+        } catch (DamagedDocumentException e) {
+            throw new IllegalStateException(e);
+        }
+        if (status.isEmpty()) {
+            retry(description);
+        } else if (status.getAsInt() / 100 != 2) {
+            warnings.warn(
+                    "rejected" + status.getAsInt(),
+                    "Cluster '{}': {} rejected a lineage event with HTTP status {}. The event is not retried. Check"
+                            + " openlineage.url and openlineage.token.",
+                    clusterName,
+                    settings.url(),
+                    status.getAsInt());
+        }
+    }
+
+    /** Sends queued events, unless the catalog is unavailable or slow. Returns within a few seconds. */
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

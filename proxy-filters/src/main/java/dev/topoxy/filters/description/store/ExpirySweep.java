@@ -1,0 +1,78 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the groups of a store that no proxy has seen within the expiry time. For the other groups, it stores the time
+ * of the last heartbeat now and then, so that other proxies and this one after a restart keep them too.
+ */
+final class ExpirySweep {
+
+    private static final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(ExpirySweep.class), Duration.ofMinutes(1));
+
+    /** Divisor of the expiry. The result is how far the stored time of a group's last heartbeat may lag behind. */
+    private static final int LAG_DIVISOR = 8;
+
+    private static final int MAX_CONCURRENT_CHANGES = 100;
+    private static final int TIMEOUT_SECONDS = 10;
+
+    private final HistoryStore store;
+    private final SummaryIndex index;
+    private final InstantSource clock;
+
+    ExpirySweep(HistoryStore store, SummaryIndex index, InstantSource clock) {
+        this.store = store;
+        this.index = index;
+        this.clock = clock;
+    }
+
+    /** Visits all groups. Blocks, and gives up if the store is too slow. The next sweep retries what has failed. */
+    void run() {
+        Semaphore permits = new Semaphore(MAX_CONCURRENT_CHANGES);
+        try {
+            for (String groupId : index.groups()) {
+                if (!permits.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                    warn(new TimeoutException("the store is too slow"));
+                    return;
+                }
+                CompletableFuture<Void> unused = index.entry(groupId)
+                        .flatMap(this::change)
+                        .orElse(CompletableFuture.completedFuture(null))
+                        .exceptionally(ExpirySweep::warn)
+                        .thenRun(permits::release);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Starts the change that a group needs, if any. */
+    private Optional<CompletableFuture<Void>> change(SummaryIndex.Entry group) {
+        Duration expiry = Duration.ofMillis(store.settings().expiryMs());
+        Duration lag = expiry.dividedBy(LAG_DIVISOR);
+        Instant stored = group.summary().lastSeen();
+        String groupId = group.summary().groupId();
+        if (!group.heartbeat().minus(lag).isBefore(stored)) {
+            return Optional.of(store.storeLastSeen(groupId, group.heartbeat()));
+        }
+        boolean expired = stored.isBefore(clock.instant().minus(expiry).minus(lag));
+        return expired ? Optional.of(store.remove(groupId)) : Optional.empty();
+    }
+
+    private static @Nullable Void warn(Throwable failure) {
+        warnings.warn(
+                "sweep", "Cannot update or remove stored topology descriptions. Topoxy will retry later.", failure);
+        return null;
+    }
+}

@@ -1,0 +1,123 @@
+package dev.topoxy.filters.description.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.FileTopologyStore;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoreServiceTest {
+
+    private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
+
+    private final AtomicLong now = new AtomicLong();
+    private final List<PluginOperation> called = new CopyOnWriteArrayList<>();
+
+    private StoreService service(HistoryStore store, Map<String, String> config) {
+        store.configure(config);
+        var loaded = new LoadedPlugin("store", store, getClass().getClassLoader(), () -> {});
+        var calls = new PluginCalls(
+                "c", loaded, Duration.ofSeconds(30), 1, 4, (operation, nanos, failed) -> called.add(operation));
+        return new StoreService(
+                store, new AbstractDescriptionService.Parts(calls, Optional.empty(), HeapShare.unlimited(), now::get));
+    }
+
+    private static boolean asks(StoreService service) {
+        return service.requiresTopologyPush(TestClient.ALICE, VERSION, false);
+    }
+
+    private static CompletableFuture<Void> push(StoreService service) {
+        return service.setTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("p"));
+    }
+
+    @Test
+    void one_member_is_asked_per_backoff_until_the_description_is_stored() {
+        try (var service = service(new MemoryTopologyStore(HeapShare.unlimited()), Map.of())) {
+            assertThat(asks(service)).isTrue();
+            assertThat(asks(service)).isFalse();
+            now.addAndGet(Duration.ofSeconds(40).toNanos());
+            assertThat(asks(service)).isTrue();
+
+            push(service).join();
+            now.addAndGet(Duration.ofDays(1).toNanos());
+            assertThat(asks(service)).isFalse();
+
+            service.deleteTopology(TestClient.ALICE, "g").join();
+            assertThat(asks(service)).isTrue();
+            assertThat(called).contains(PluginOperation.REQUIRES_PUSH, PluginOperation.SET, PluginOperation.DELETE);
+        }
+    }
+
+    @Test
+    void a_description_that_the_store_loses_is_requested_at_once() {
+        var store = new MemoryTopologyStore(HeapShare.unlimited());
+        try (var service = service(store, Map.of())) {
+            assertThat(asks(service)).isTrue();
+            push(service).join();
+
+            store.unregister("g");
+
+            assertThat(asks(service)).isTrue();
+        }
+    }
+
+    @Test
+    void a_description_that_is_too_large_is_not_requested_again() {
+        try (var service = service(new MemoryTopologyStore(HeapShare.unlimited()), Map.of("max.bytes", "5"))) {
+            assertThatThrownBy(push(service)::join).hasMessageContaining("larger than max.bytes = 5");
+
+            now.addAndGet(Duration.ofDays(1).toNanos());
+            assertThat(asks(service)).isFalse();
+            assertThat(service.remembers("g")).isTrue();
+        }
+    }
+
+    @Test
+    void a_full_store_names_the_fix_and_asks_again_later() {
+        try (var service = service(new MemoryTopologyStore(HeapShare.ofBytes(10)), Map.of())) {
+            assertThatThrownBy(push(service)::join)
+                    .hasMessageContaining("is full")
+                    .hasMessageContaining("Raise -Xmx");
+
+            assertThat(asks(service)).isFalse();
+            now.addAndGet(Duration.ofMinutes(2).toNanos());
+            assertThat(asks(service)).isTrue();
+        }
+    }
+
+    @Test
+    void a_file_that_does_not_fit_into_the_index_is_served_and_not_requested(@TempDir Path directory) {
+        Map<String, String> config = Map.of("directory", directory.toString());
+        try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
+            push(service).join();
+        }
+
+        try (var service = service(new FileTopologyStore(HeapShare.ofBytes(10)), config)) {
+            assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isPresent();
+            assertThat(asks(service)).isFalse();
+            var other = new TopologyVersion("other", 0, VERSION.id());
+            await().until(() -> {
+                now.addAndGet(Duration.ofHours(1).toNanos());
+                return service.requiresTopologyPush(TestClient.ALICE, other, false);
+            });
+            assertThat(asks(service)).isFalse();
+        }
+    }
+}
