@@ -20,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -107,7 +108,7 @@ class ApplicationsIT {
             }
             return removed;
         });
-        return lastSeen.get();
+        return Objects.requireNonNull(lastSeen.get());
     }
 
     /** Returns for each task of a rebalance when its interruption began ({@code from}) or ended ({@code to}). */

@@ -13,7 +13,6 @@ import dev.topoxy.testkit.Totals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
@@ -89,8 +88,7 @@ class RollingUpgradeIT {
 
     /** Returns all three brokers, beginning with these two. */
     private static List<Integer> replicas(int first, int second) {
-        return Stream.concat(
-                        Stream.of(first, second), IntStream.of(ThreeBrokers.IDS).boxed())
+        return Stream.concat(Stream.of(first, second), ThreeBrokers.IDS.stream())
                 .distinct()
                 .toList();
     }

@@ -225,8 +225,8 @@ class FaultsIT {
         cluster.createTopics(1, topic);
         writeMegabytes(topic, 16);
         int leader = leader(topic);
-        int index = IntStream.range(0, ThreeBrokers.IDS.length)
-                .filter(i -> ThreeBrokers.IDS[i] == leader)
+        int index = IntStream.range(0, ThreeBrokers.IDS.size())
+                .filter(i -> ThreeBrokers.IDS.get(i) == leader)
                 .findFirst()
                 .orElseThrow();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", network.bootstrap()))) {

@@ -12,7 +12,6 @@ import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.ThreeBrokers;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +60,7 @@ class NodePortsIT {
     }
 
     private static void assertPortsLeadToNodes(Admin admin) throws Exception {
-        List<Integer> ids = Arrays.stream(ThreeBrokers.IDS).boxed().toList();
+        List<Integer> ids = ThreeBrokers.IDS;
         List<ConfigResource> nodes = ids.stream()
                 .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
                 .toList();

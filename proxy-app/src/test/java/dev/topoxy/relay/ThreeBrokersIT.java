@@ -103,8 +103,7 @@ class ThreeBrokersIT {
 
     private static Set<Integer> proxyPorts(CheckedProxy proxy) {
         return Stream.concat(
-                        Stream.of(proxy.bootstrap()),
-                        IntStream.of(ThreeBrokers.IDS).mapToObj(proxy::nodeAddress))
+                        Stream.of(proxy.bootstrap()), ThreeBrokers.IDS.stream().map(proxy::nodeAddress))
                 .map(address -> Integer.valueOf(address.substring(address.indexOf(':') + 1)))
                 .collect(Collectors.toSet());
     }

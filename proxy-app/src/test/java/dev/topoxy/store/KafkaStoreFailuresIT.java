@@ -4,7 +4,6 @@ import static dev.topoxy.store.StoreUnderTest.description;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import dev.topoxy.testkit.BrokerSasl;
@@ -125,7 +124,7 @@ class KafkaStoreFailuresIT {
                 key.truststore().toString(),
                 "ssl.truststore.password",
                 SelfSigned.PASSWORD));
-        HeapShare smallShare = new HeapShare(HeapOwner.STORE, 4_000);
+        HeapShare smallShare = HeapShare.ofBytes(4_000);
         try (ProxyProcess secured = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
                 StoreUnderTest other = StoreUnderTest.open(brokers, "store-renewed");
                 StoreUnderTest store = StoreUnderTest.open(smallShare, listen, "store-renewed", tls)) {

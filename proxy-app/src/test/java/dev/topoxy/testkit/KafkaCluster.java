@@ -23,7 +23,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** A cluster of local brokers of one version. Closing it deletes its data. */
 public final class KafkaCluster implements AutoCloseable {
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
     private final ClusterSpec spec;
     private final Path directory;

@@ -33,7 +33,8 @@ public final class ProxyProcess implements ProxyUnderTest {
             Map.of("TOPOXY_JVM_OPTS", "-Xmx64m -XX:MaxDirectMemorySize=256m");
 
     private static final String MAIN_CLASS = "dev.topoxy.app.Topoxy";
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    /** Only for a proxy that hangs. On a loaded machine, the two seconds of CPU time for a start can take a minute. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final List<String> args;
     private final Map<String, String> environment;

@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 /** A shared cluster with non-consecutive node ids. Tests may kill brokers, but must restart them. */
 public final class ThreeBrokers {
 
-    public static final int[] IDS = {1, 5, 4711};
+    public static final List<Integer> IDS = List.of(1, 5, 4711);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -26,7 +26,7 @@ public final class ThreeBrokers {
 
     public static KafkaCluster cluster() {
         return SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
-                .withNodes(IDS)
+                .withNodes(IDS.stream().mapToInt(Integer::intValue).toArray())
                 .withLinks()
                 .withProperty("broker.session.timeout.ms", "4000")
                 .withProperty("broker.heartbeat.interval.ms", "1000"));
@@ -53,7 +53,7 @@ public final class ThreeBrokers {
     }
 
     public static void awaitInSync(Admin admin, TopicPartition partition) {
-        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> isInSync(admin, partition, IDS.length));
+        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> isInSync(admin, partition, IDS.size()));
     }
 
     /** Starts all brokers that are not running. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +63,6 @@ public final class BoundedMap<K, V> {
     private final HeapShare share;
     private final EvictionGroup evictionGroup;
     private final MapReference member;
-    private final ToLongBiFunction<K, V> size;
     private final long expiryNanos;
     private final LongSupplier nanoTime;
 
@@ -83,15 +81,9 @@ public final class BoundedMap<K, V> {
      * @param nanoTime clock like {@link System#nanoTime}
      */
     public BoundedMap(HeapShare share, Duration expiry, LongSupplier nanoTime) {
-        this(share, (key, value) -> HeapSize.of(Map.entry(key, value)), expiry, nanoTime);
-    }
-
-    // TRANSITION
-    public BoundedMap(HeapShare share, ToLongBiFunction<K, V> size, Duration expiry, LongSupplier nanoTime) {
         this.share = share;
         this.evictionGroup = share.evictionGroup();
         this.member = new MapReference(this, evictionGroup);
-        this.size = size;
         this.expiryNanos = expiry.toNanos();
         this.nanoTime = nanoTime;
     }
@@ -133,7 +125,7 @@ public final class BoundedMap<K, V> {
             V changed = change.apply(known == null ? null : known.value);
             remove(key);
             if (changed != null) {
-                long bytes = BYTES_PER_ENTRY + size.applyAsLong(key, changed);
+                long bytes = sizeOf(key, changed);
                 if (share.tryAcquireQuietly(bytes) || makeRoom(bytes)) {
                     add(key, changed, bytes);
                 }
@@ -149,7 +141,7 @@ public final class BoundedMap<K, V> {
 
     /** Adds or replaces an entry if that needs no eviction. Otherwise reports a rejection, and changes nothing. */
     public boolean tryPut(K key, V value) {
-        long bytes = BYTES_PER_ENTRY + size.applyAsLong(key, value);
+        long bytes = sizeOf(key, value);
         synchronized (evictionGroup) {
             dropExpired();
             releaseCollected();
@@ -163,6 +155,10 @@ public final class BoundedMap<K, V> {
             add(key, value, bytes);
             return true;
         }
+    }
+
+    private long sizeOf(K key, V value) {
+        return BYTES_PER_ENTRY + HeapSize.of(Map.entry(key, value));
     }
 
     private void add(K key, V value, long bytes) {

@@ -2,7 +2,6 @@ package dev.topoxy.core.limit;
 
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -56,19 +55,6 @@ public final class HeapShare {
     public static HeapShare unlimited() {
         return ofBytes(1L << 40);
     }
-
-    // TRANSITION
-    private static final Map<HeapOwner, HeapShare> OLD = new java.util.concurrent.ConcurrentHashMap<>();
-
-    public HeapShare(HeapOwner owner, long capacity) {
-        this(owner.label(), capacity, owner.effect());
-    }
-
-    public static HeapShare of(HeapOwner owner) {
-        return OLD.computeIfAbsent(
-                owner, o -> new HeapShare(o, Runtime.getRuntime().maxMemory() / 100 * o.percent()));
-    }
-    // END
 
     /**
      * Returns a part of this share for a cache or a queue, which is expected to fill up. Its memory counts in this share

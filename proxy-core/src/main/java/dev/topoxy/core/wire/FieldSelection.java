@@ -1,6 +1,5 @@
 package dev.topoxy.core.wire;
 
-import dev.topoxy.core.wire.MessageLayout.Builder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -119,7 +118,7 @@ public final class FieldSelection {
         return paths.stream().anyMatch(path -> path.equals(name) || path.startsWith(name + "."));
     }
 
-    private void add(Builder layout, String path, Type type, List<Selected> fields) {
+    private void add(MessageLayout.Builder layout, String path, Type type, List<Selected> fields) {
         if (type instanceof TaggedFields) {
             layout.tags();
         } else if (type instanceof Schema struct && !struct.isNullable()) {
@@ -139,7 +138,7 @@ public final class FieldSelection {
         }
     }
 
-    private Encoding skip(Builder layout, Type type) {
+    private Encoding skip(MessageLayout.Builder layout, Type type) {
         String name = type.toString();
         Integer bytes = FIXED_BYTES.get(type);
         if (bytes != null) {

@@ -12,15 +12,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class HeapSizeTest {
-    private record Worker(String name, Optional<String> host, List<String> tasks, long[] history) {}
+    private record Worker(String name, Optional<String> host, List<String> tasks, Object history) {}
 
     private static final class Node {
         private final byte[] payload = new byte[1_000];
         private final transient byte[] shared;
-        private Node next;
+        private @Nullable Node next;
 
         Node(byte[] shared) {
             this.shared = shared;
@@ -52,10 +53,11 @@ class HeapSizeTest {
     @Test
     void a_cycle_counts_once_and_a_transient_field_does_not_count() {
         Node one = new Node(new byte[100_000]);
-        one.next = new Node(one.shared);
-        one.next.next = one;
+        Node other = new Node(one.shared);
+        one.next = other;
+        other.next = one;
 
-        assertThat(HeapSize.of(one)).isBetween(2L * one.payload.length, 2_200L);
+        assertThat(HeapSize.of(one.next)).isBetween(2L * one.payload.length, 2_200L);
     }
 
     @Test

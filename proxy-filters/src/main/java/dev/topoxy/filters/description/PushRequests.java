@@ -98,7 +98,7 @@ final class PushRequests {
                 client, topology, member.joinedWith(groupId).isPresent());
         RepeatedPush repetition = repetitions.use(groupId);
         // While a repetition is due, the plugin must not request the same push from another member.
-        return repetition != null && repetition.isDue() ? repetition.tryRequest(nanoTime.getAsLong()) : isMissing;
+        return (repetition != null && repetition.isDue()) ? repetition.tryRequest(nanoTime.getAsLong()) : isMissing;
     }
 
     /** Until a description is stored, only the plugin decides which members are asked. Never waits for the plugin. */

@@ -2,7 +2,6 @@ package dev.topoxy.filters.description;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.core.limit.HeapOwner;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -164,7 +163,7 @@ class GroupViewTest {
 
     @Test
     void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
-        GroupRegistry small = new GroupRegistry(new HeapShare(HeapOwner.GROUPS, 100_000), () -> now);
+        GroupRegistry small = new GroupRegistry(HeapShare.ofBytes(100_000), () -> now);
         small.learn(group.topology());
         group.sourceTopic = "x".repeat(10_000);
         small.learnPartialTopology("g1", group.join("m1").topology());
