@@ -249,7 +249,7 @@ class PluginLoaderTest {
         String name = ScriptedPlugin.class.getName();
         try (var service = TestServices.open(settings(name, Optional.empty()))) {
             assertThat(service).isInstanceOf(PluginService.class);
-assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
+            assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         }
     }
 
