@@ -5,7 +5,7 @@ import dev.topoxy.filters.application.Group;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.NotAvailableException;
 import dev.topoxy.filters.application.TopologySummary;
-import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

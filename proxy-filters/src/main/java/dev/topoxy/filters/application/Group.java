@@ -1,6 +1,6 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -11,7 +11,7 @@ import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
 import java.time.Instant;

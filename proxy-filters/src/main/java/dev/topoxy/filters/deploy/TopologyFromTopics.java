@@ -1,7 +1,7 @@
 package dev.topoxy.filters.deploy;
 
-import dev.topoxy.filters.group.PartialTopology;
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

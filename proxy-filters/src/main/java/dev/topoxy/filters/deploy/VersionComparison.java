@@ -1,7 +1,7 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.group.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;

@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.topology;
 
-import dev.topoxy.filters.group.PartialTopology;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.group.PartialTopology;
 import io.netty.buffer.Unpooled;
 import java.util.Collections;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;

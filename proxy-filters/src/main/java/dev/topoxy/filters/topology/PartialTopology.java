@@ -1,4 +1,4 @@
-package dev.topoxy.filters.group;
+package dev.topoxy.filters.topology;
 
 import java.util.List;
 import java.util.function.Function;
