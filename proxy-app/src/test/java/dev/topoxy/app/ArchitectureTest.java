@@ -1,8 +1,6 @@
 package dev.topoxy.app;
 
 import static com.tngtech.archunit.base.DescribedPredicate.anyElementThat;
-import static com.tngtech.archunit.base.DescribedPredicate.not;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -22,6 +20,7 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +45,8 @@ class ArchitectureTest {
         }
     }
 
-    private static final DescribedPredicate<JavaClass> FILTERS = resideInAPackage("dev.topoxy.filters..");
+    private static final DescribedPredicate<JavaClass> INTERNAL =
+            resideInAnyPackage("dev.topoxy.core..", "dev.topoxy.filters..", "io.netty..");
 
     @ArchTest
     static final ArchRule the_core_does_not_depend_on_other_modules = noClasses()
@@ -64,26 +64,27 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("dev.topoxy.app..");
 
-    /** The base class for plugins uses the push tracking and the backoff of the filters internally. */
+    /** The base class for plugins shares the tracking of pushes with the built-in stores. */
     @ArchTest
-    static final ArchRule the_plugin_interface_does_not_depend_on_the_core_or_the_filters = noClasses()
+    static final ArchRule only_the_base_class_for_plugins_uses_internal_classes = noClasses()
             .that()
             .resideInAPackage("dev.topoxy.plugin..")
+            .and()
+            .doNotBelongToAnyOf(TopologyDescriptionStore.class)
             .should()
-            .dependOnClassesThat(resideInAnyPackage("dev.topoxy.core..", "io.netty..")
-                    .or(FILTERS.and(not(resideInAnyPackage("..description.push", "..filters.support")))));
+            .dependOnClassesThat(INTERNAL);
 
     @ArchTest
-    static final ArchRule the_plugin_interface_does_not_expose_classes_of_the_filters = noMethods()
+    static final ArchRule the_plugin_interface_does_not_expose_internal_classes = noMethods()
             .that()
             .areDeclaredInClassesThat()
             .resideInAPackage("dev.topoxy.plugin..")
             .and()
             .areNotPrivate()
             .should()
-            .haveRawReturnType(FILTERS)
+            .haveRawReturnType(INTERNAL)
             .orShould()
-            .haveRawParameterTypes(anyElementThat(FILTERS))
+            .haveRawParameterTypes(anyElementThat(INTERNAL))
             .allowEmptyShould(true);
 
     @ArchTest
@@ -118,7 +119,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule only_the_program_divides_the_heap = noClasses()
             .that()
-            .doNotBelongToAnyOf(Heap.class, HeapShare.class, HeapMetrics.class)
+            .doNotBelongToAnyOf(Heap.class, HeapShare.class, HeapMetrics.class, TopologyDescriptionStore.class)
             .should()
             .callConstructor(HeapShare.class, String.class, long.class, String.class);
 

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store;
 
-import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.DescriptionJson;
 import dev.topoxy.plugin.PushContext;
@@ -100,11 +99,6 @@ public record DescriptionVersion(
             throw new DamagedDocumentException("the digest does not match the description");
         }
         return description;
-    }
-
-    /** Returns the approximate heap size of the version in bytes. */
-    public long bytes() {
-        return HeapSize.of(this);
     }
 
     /** Compares descriptions by digest, which does not depend on the order of their elements. */
