@@ -169,7 +169,8 @@ class InterruptedDeploymentIT {
             case BEFORE_THE_RESET -> Optional.of(link.atRequest(clientId, reset, reset));
             case AFTER_THE_RESET -> Optional.of(link.atResponse(clientId, reset, reset));
             case AFTER_THE_JOIN -> Optional.of(link.atResponse(clientId, reset, reset, heartbeat));
-            case FIRST_TASKS -> Optional.of(link.atResponse(clientId, reset, reset, heartbeat, heartbeat));
+            // Not at the response, which may contain the tasks: brokers do not repeat an assignment that was lost.
+            case FIRST_TASKS -> Optional.of(link.atRequest(clientId, reset, reset, heartbeat, heartbeat));
         };
     }
 
