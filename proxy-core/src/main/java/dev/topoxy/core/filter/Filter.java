@@ -75,7 +75,7 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
      * is discarded as it arrives. The response is sent after the last byte of the request.
      */
     default CompletableFuture<R> handleOversized(OversizedRequest request, Call call) {
-        return CompletableFuture.failedFuture(new org.apache.kafka.common.errors.InvalidRequestException(
-                apiKey() + " request of " + request.frameBytes() + " bytes exceeds " + maxRequestBytes()));
+        return CompletableFuture.failedFuture(
+                new org.apache.kafka.common.errors.InvalidRequestException(request.problem(maxRequestBytes())));
     }
 }

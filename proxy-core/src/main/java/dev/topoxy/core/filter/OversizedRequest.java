@@ -13,4 +13,21 @@ public record OversizedRequest(ByteBuffer bodyStart, int bodyBytes, int frameByt
 
     /** The maximum size of the beginning, including the header. Enough for three strings of the maximum length. */
     public static final int MAX_START_BYTES = 100_000;
+
+    /** The maximum size of a request that any filter gets whole. Requests in normal use are smaller. */
+    public static final int MAX_FRAME_BYTES = 4 * 1024 * 1024;
+
+    /**
+     * Returns which limit the request exceeds, and the fix.
+     *
+     * @param maxRequestBytes the {@linkplain Filter#maxRequestBytes limit of the filter}
+     */
+    public String problem(int maxRequestBytes) {
+        int limit = Math.min(maxRequestBytes, MAX_FRAME_BYTES);
+        return frameBytes > limit
+                ? "The request of " + frameBytes + " bytes exceeds " + limit
+                        + " bytes, the most that the proxy accepts. Make it smaller."
+                : "The request of " + frameBytes + " bytes is larger than the proxy accepts with its heap. Raise -Xmx"
+                        + " of the proxy.";
+    }
 }

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FilteredRequest extends PendingRequest {
 
-    /** Maximum size of an aggregated request. Requests in normal use are smaller. */
-    private static final int MAX_BYTES = 4 * 1024 * 1024;
-
     private final Session session;
     private final Relay relay;
     private final DecodeBudget budget;
@@ -82,7 +79,7 @@ final class FilteredRequest extends PendingRequest {
                 ? ApiVersionRange.supported(ApiKeys.API_VERSIONS).contains(version)
                 : filter.accepts(version, connection.supportedApis());
         if (accepted) {
-            int max = Math.min(filter.maxRequestBytes(), MAX_BYTES);
+            int max = Math.min(filter.maxRequestBytes(), OversizedRequest.MAX_FRAME_BYTES);
             int keep = frameBytes <= max ? frameBytes : Math.min(max, OversizedRequest.MAX_START_BYTES);
             return new FrameAggregator(
                     relay.allocator(),
