@@ -7,6 +7,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.Problem;
 import dev.topoxy.filters.application.Series;
+import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.time.Instant;
 import java.util.HashSet;
@@ -88,6 +89,7 @@ public record ApplicationSummary(
                 cluster.whyNoMetrics(application).orElse(null),
                 cluster.groups()
                         .summary(application.name())
+                        .filter(GroupSummary::hasCurrent)
                         .map(stored -> new Version(stored.versions(), stored.storedAt()))
                         .orElse(null),
                 application

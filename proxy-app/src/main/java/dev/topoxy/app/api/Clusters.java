@@ -41,9 +41,19 @@ record Clusters(List<Applications> all) {
 
     GroupDocument document(AdminRequest request, String group) {
         GroupCatalog cluster = groups(request);
-        return cluster.document(group)
-                .orElseThrow(() -> HttpException.notFound(
-                        cluster.group(group).map(Clusters::reason).orElse(NO_TOPOLOGY)));
+        return cluster.document(group).orElseThrow(() -> noDescription(cluster, group));
+    }
+
+    /** Returns the current version. There is none if the history only has those of an earlier group with the same id. */
+    DescriptionVersion current(AdminRequest request, GroupDocument document) {
+        if (!document.summary().hasCurrent()) {
+            throw noDescription(groups(request), document.groupId());
+        }
+        return document.current();
+    }
+
+    private static HttpException noDescription(GroupCatalog cluster, String group) {
+        return HttpException.notFound(cluster.group(group).map(Clusters::reason).orElse(NO_TOPOLOGY));
     }
 
     /** Returns the reason why there is no description of a group, as a sentence. */

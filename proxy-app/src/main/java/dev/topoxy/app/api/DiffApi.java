@@ -122,7 +122,7 @@ record DiffApi(Clusters clusters, Drawings drawings) {
 
     private DescriptionVersion version(AdminRequest request, String group, String parameter) {
         GroupDocument document = clusters.document(request, group);
-        return clusters.version(request, parameter, document).orElse(document.current());
+        return clusters.version(request, parameter, document).orElseGet(() -> clusters.current(request, document));
     }
 
     private static String required(AdminRequest request, String name) {

@@ -75,13 +75,13 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
         SummaryReader summaries = new SummaryReader(cluster);
         List<String> found = cluster.ids().stream()
                 .filter(id ->
-                        state.isEmpty() || cluster.group(id).map(Group::state).equals(state))
+                        state.isEmpty() || cluster.lookUp(id).map(Group::state).equals(state))
                 .filter(id -> summaries.matches(id, search))
                 .toList();
         List<GroupState> page = found.stream()
                 .skip(offset)
                 .limit(limit)
-                .flatMap(id -> cluster.group(id).stream())
+                .flatMap(id -> cluster.lookUp(id).stream())
                 .map(group -> GroupState.of(cluster, group, false))
                 .toList();
         return new GroupList(found.size(), offset, summaries.skipped(), page, shortages.get());
@@ -96,7 +96,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
 
     private Group group(AdminRequest request) {
         return clusters.groups(request)
-                .group(request.argument("group"))
+                .lookUp(request.argument("group"))
                 .orElseThrow(() -> HttpException.notFound("There is no such group."));
     }
 
@@ -115,7 +115,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
     private AdminResponse topology(AdminRequest request, Function<Requested, AdminResponse> format) {
         GroupDocument document = clusters.document(request);
         DescriptionVersion version =
-                clusters.version(request, "version", document).orElse(document.current());
+                clusters.version(request, "version", document).orElseGet(() -> clusters.current(request, document));
         return format.apply(new Requested(clusters.groups(request), document.groupId(), version))
                 .version(Clusters.tag(version));
     }
@@ -135,7 +135,10 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
     private AdminResponse drawing(AdminRequest request) {
         GroupCatalog cluster = clusters.groups(request);
         String id = request.argument("group");
-        if (cluster.partialTopology(id).isPresent() && cluster.document(id).isEmpty()) {
+        if (cluster.partialTopology(id).isPresent()
+                && cluster.document(id)
+                        .filter(document -> document.summary().hasCurrent())
+                        .isEmpty()) {
             return AdminResponse.json(
                     new PartialDrawing(drawings.of(partial(request), id), true, Clusters.reason(group(request))));
         }

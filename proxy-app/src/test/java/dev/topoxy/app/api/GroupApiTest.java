@@ -55,6 +55,20 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
+    void the_summary_follows_a_rollback() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "first", "kept", "out"));
+        assertThat(json(groupPath("g")).at("/description/versions").intValue()).isEqualTo(1);
+
+        push("g", new Uuid(1, 2), Described.small("in", "second", "kept", "out"));
+        push("g", new Uuid(1, 3), Described.small("in", "first", "kept", "out"));
+
+        JsonNode summary = json(groupPath("g")).get("description");
+        assertThat(summary.get("versions").intValue()).isEqualTo(3);
+        assertThat(summary.get("storedAt"))
+                .isEqualTo(json(groupPath("g") + "/history").at("/versions/0/storedAt"));
+    }
+
+    @Test
     void a_group_has_the_current_setting_for_topology_changes() throws Exception {
         pushOrders();
         assertThat(json(groupPath("orders")).get("topologyChanges").textValue()).isEqualTo("reject");
@@ -228,6 +242,11 @@ class GroupApiTest extends AbstractApiTest {
         @Override
         public Optional<GroupSummary> summary(String groupId) {
             return Optional.empty();
+        }
+
+        @Override
+        public boolean isOmitted(String groupId) {
+            return false;
         }
 
         @Override

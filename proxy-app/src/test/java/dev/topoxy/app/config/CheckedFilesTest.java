@@ -2,6 +2,7 @@ package dev.topoxy.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
@@ -157,9 +158,8 @@ class CheckedFilesTest {
         assertThat(config.warnings())
                 .singleElement()
                 .asString()
-                .contains(
-                        "6:10: clusters[0].tls: no certificate contains the host name 'broker-0.example.com', which clients"
-                                + " connect to");
+                .contains("6:10: clusters[0].tls: no certificate contains the host name 'broker-0.example.com', which"
+                        + " clients connect to");
     }
 
     private static String kafkaStore(String config) {
@@ -212,5 +212,35 @@ class CheckedFilesTest {
                 .contains("lacks username or password");
         assertThat(jaasFault(kafkaStore("        client.security.protocol: SASL_SSL\n")))
                 .contains("is missing: specify ");
+    }
+
+    @Test
+    void a_directory_that_the_file_store_cannot_write_is_found() throws Exception {
+        Path file = Files.writeString(directory.resolve("not-a-directory"), "");
+        assertThat(errors(fileStore(file))).singleElement().asString().contains("plugin.config.directory", "is a file");
+        assertThat(errors(fileStore(file.resolve("store"))))
+                .singleElement()
+                .asString()
+                .contains("Not a directory");
+        // Not even root can write there.
+        assumeTrue(Files.isDirectory(Path.of("/proc/self")), "There is no /proc");
+        assertThat(errors(fileStore(Path.of("/proc/topoxy"))))
+                .singleElement()
+                .asString()
+                .contains("set another directory");
+    }
+
+    @Test
+    void the_check_of_the_file_store_creates_nothing() throws Exception {
+        Path parent = Files.createDirectory(directory.resolve("parent"));
+        load(fileStore(parent.resolve("a/b")));
+        assertThat(parent).isEmptyDirectory();
+    }
+
+    private static String fileStore(Path path) {
+        return cluster(
+                "    topology.description: {group.streams.topology.description.class: file, plugin.config: {directory:"
+                        + " '"
+                        + path + "'}}\n");
     }
 }

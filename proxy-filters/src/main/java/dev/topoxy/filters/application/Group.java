@@ -24,4 +24,10 @@ public record Group(
         Optional<Instant> firstSeen,
         Optional<Instant> lastSeen,
         int members,
-        Optional<PartialTopology> partialTopology) {}
+        Optional<PartialTopology> partialTopology) {
+
+    Group withReason(String other) {
+        return new Group(
+                id, state, other, topologyDescriptionId, topologyEpoch, firstSeen, lastSeen, members, partialTopology);
+    }
+}

@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -71,7 +72,7 @@ public final class GroupCatalog {
         return cluster;
     }
 
-    /** Returns whether the plugin is a store whose content can be shown. */
+    /** Returns whether there is a store or plugin whose descriptions can be shown. */
     public boolean hasHistory() {
         return history.isPresent();
     }
@@ -98,7 +99,7 @@ public final class GroupCatalog {
         Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
         registry.view()
                 .forEach(view -> counts.merge(state(Optional.of(view), summary(view.groupId())), 1, Integer::sum));
-        counts.merge(DescriptionState.STORED, (int) unseen().count(), Integer::sum);
+        unseen().forEach(id -> counts.merge(state(Optional.empty(), summary(id)), 1, Integer::sum));
         return counts;
     }
 
@@ -123,7 +124,8 @@ public final class GroupCatalog {
                                 ? "an earlier description is stored, and the latest one was rejected: " + rejection
                                 : rejection)
                         .orElse(state.text()),
-                summary.map(kept -> kept.id().toString())
+                summary.filter(GroupSummary::hasCurrent)
+                        .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)
                                 .map(topology -> topology.id().toString())),
                 view.flatMap(GroupView::topology).map(topology -> topology.epoch()),
@@ -131,6 +133,27 @@ public final class GroupCatalog {
                 view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
                 view.map(GroupView::members).orElse(0),
                 view.flatMap(GroupView::partialTopology)));
+    }
+
+    /**
+     * Like {@link #group}, but first looks for a description of which the store or plugin has no summary. If that fails,
+     * the failure is the group's reason. May block.
+     *
+     * @throws NotAvailableException if it fails for a group that is not known
+     */
+    public Optional<Group> lookUp(String id) {
+        try {
+            if (isOmitted(id)) {
+                var unused = document(id);
+            }
+            return group(id);
+        } catch (NotAvailableException e) {
+            return Optional.of(group(id).orElseThrow(() -> e).withReason(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private boolean isOmitted(String id) {
+        return isLoaded() && history.filter(kept -> kept.isOmitted(id)).isPresent();
     }
 
     /** Returns the topology that a client without descriptions has joined with, if there is one. Does not block. */
@@ -172,7 +195,7 @@ public final class GroupCatalog {
      * current topology.
      */
     private static DescriptionState state(Optional<GroupView> view, Optional<GroupSummary> summary) {
-        boolean current = summary.isPresent()
+        boolean current = summary.filter(GroupSummary::hasCurrent).isPresent()
                 && view.flatMap(GroupView::topology)
                         .map(topology -> topology.id().equals(summary.get().baseId()))
                         .orElse(true);
@@ -197,14 +220,20 @@ public final class GroupCatalog {
 
     /**
      * Returns the summary of the group's newest description. May block while the description is read. Returns empty if no
-     * description is stored, or if the store is still being read.
+     * description is current, or if the store is still being read.
      *
      * @throws NotAvailableException if the description cannot be read
      */
     public Optional<TopologySummary> topology(String id) {
-        Optional<GroupSummary> stored = isLoaded() ? summary(id) : Optional.empty();
-        return stored.flatMap(known ->
-                cache.find(cluster, id, known.digest()).or(() -> document(id).map(this::summarize)));
+        if (isOmitted(id)) {
+            return document(id)
+                    .filter(document -> document.summary().hasCurrent())
+                    .map(this::summarize);
+        }
+        return summary(id)
+                .filter(known -> isLoaded() && known.hasCurrent())
+                .flatMap(known ->
+                        cache.find(cluster, known).or(() -> document(id).map(this::summarize)));
     }
 
     private TopologySummary summarize(GroupDocument document) {
@@ -254,7 +283,9 @@ public final class GroupCatalog {
     private NotAvailableException failed(RuntimeException failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof StoreFullException || cause instanceof TopologyDescriptionTooLargeException) {
+        if (cause instanceof StoreFullException
+                || cause instanceof TopologyDescriptionTooLargeException
+                || cause instanceof DescriptionStoreException) {
             return new NotAvailableException(String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
         }
         if (cause instanceof TimeoutException || cause instanceof RetriableException) {

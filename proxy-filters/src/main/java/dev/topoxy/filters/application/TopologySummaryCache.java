@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.GroupSummary;
 import java.util.Optional;
 
 /**
@@ -26,10 +27,12 @@ public final class TopologySummaryCache {
         return share.capacity();
     }
 
-    /** Returns the summary of a description, if it is cached. */
-    Optional<TopologySummary> find(String cluster, String groupId, String digest) {
-        return Optional.ofNullable(summaries.use(new Key(cluster, groupId)))
-                .filter(known -> known.digest().equals(digest));
+    /** Returns the summary of a group's newest version, if it is cached. A rollback repeats an earlier digest. */
+    Optional<TopologySummary> find(String cluster, GroupSummary stored) {
+        return Optional.ofNullable(summaries.use(new Key(cluster, stored.groupId())))
+                .filter(known -> known.digest().equals(stored.digest())
+                        && known.storedAt().equals(stored.storedAt())
+                        && known.versions() == stored.versions());
     }
 
     void put(String cluster, String groupId, TopologySummary newest) {

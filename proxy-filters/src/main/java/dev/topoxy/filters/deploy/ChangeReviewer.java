@@ -145,7 +145,7 @@ final class ChangeReviewer {
     }
 
     private Optional<GroupSummary> newest(String groupId) {
-        return service.history().flatMap(history -> history.summary(groupId));
+        return service.history().flatMap(history -> history.summary(groupId)).filter(GroupSummary::hasCurrent);
     }
 
     private Optional<Running> running(
@@ -217,7 +217,8 @@ final class ChangeReviewer {
                     if (!call.tryReserve(COPIES * HeapSize.of(List.of(before, after)))) {
                         // If the heap remains short, the topics are compared a little later.
                         throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception(
-                                "The proxy has too little memory to compare the descriptions of both versions. Raise its -Xmx.");
+                                "The proxy has too little memory to compare the descriptions of both versions. Raise"
+                                        + " its -Xmx.");
                     }
                     return CompletableFuture.supplyAsync(
                             () -> compareDescriptions(comparison, before.get(), after.get(), call));

@@ -148,6 +148,11 @@ class HeartbeatFilterTest {
         }
 
         @Override
+        public boolean isOmitted(String groupId) {
+            return false;
+        }
+
+        @Override
         public boolean remembers(String groupId) {
             return true;
         }

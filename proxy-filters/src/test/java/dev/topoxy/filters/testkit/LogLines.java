@@ -13,16 +13,26 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
+    private final Level least;
 
     public LogLines(Class<?> source) {
+        this(source, org.slf4j.event.Level.WARN);
+    }
+
+    /** Also captures lines down to the given level. */
+    public LogLines(Class<?> source, org.slf4j.event.Level level) {
+        least = Level.convertAnSLF4JLevel(level);
         logger = (Logger) LoggerFactory.getLogger(source);
+        if (!logger.isEnabledFor(least)) {
+            logger.setLevel(least);
+        }
         start();
         logger.addAppender(this);
     }
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+        if (event.getLevel().isGreaterOrEqual(least)) {
             lines.add(event.getFormattedMessage());
         }
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the TopologyDescriptionId that the description is stored under
  * @param baseId the id of the described topology; differs from {@code id} if a restarted group replaced another
- *     description of that topology
+ *     description of that topology. {@link Uuid#ZERO_UUID} if the group that pushed it has ended.
  * @param topologyEpoch the epoch that the description was pushed for; -1 if unknown
  * @param storedAt the time of the first push, with millisecond precision
  * @param memberId the member that pushed the description; empty if unknown
@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param principal the principal of that member, as text
  * @param digest the {@link DescriptionDigest} that distinguishes the description from others
  * @param packed the pushed description, as written by {@link DescriptionJson}
+ * @param unknown what a later release has stored about this version
  */
 public record DescriptionVersion(
         Uuid id,
@@ -36,9 +37,24 @@ public record DescriptionVersion(
         String clientId,
         String principal,
         String digest,
-        PackedJson packed) {
+        PackedJson packed,
+        UnknownFields unknown) {
 
     private static final int UNKNOWN_EPOCH = -1;
+
+    /** Creates a version without unknown fields. */
+    public DescriptionVersion(
+            Uuid id,
+            Uuid baseId,
+            int topologyEpoch,
+            Instant storedAt,
+            String memberId,
+            String clientId,
+            String principal,
+            String digest,
+            PackedJson packed) {
+        this(id, baseId, topologyEpoch, storedAt, memberId, clientId, principal, digest, packed, UnknownFields.NONE);
+    }
 
     /** Returns the version for a description that is being pushed. */
     public static DescriptionVersion pushed(
@@ -66,6 +82,8 @@ public record DescriptionVersion(
      * member of the first push.
      */
     DescriptionVersion withIdsOf(DescriptionVersion other) {
+        // A longer description has fields of a later release, unless it is damaged.
+        boolean hasMore = packed.jsonBytes() > other.packed.jsonBytes() && isIntact();
         return new DescriptionVersion(
                 other.id,
                 other.baseId,
@@ -75,7 +93,27 @@ public record DescriptionVersion(
                 clientId,
                 principal,
                 digest,
-                other.packed);
+                hasMore ? packed : other.packed,
+                unknown);
+    }
+
+    private boolean isIntact() {
+        try {
+            var unused = unpack();
+            return true;
+        } catch (DamagedDocumentException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns this version with ids that no topology has. Every release therefore keeps it in the history, but does not
+     * serve it to a new group with the same topics.
+     */
+    DescriptionVersion retired() {
+        Uuid ownId = id.equals(baseId) ? DescriptionDigest.deriveId(baseId, digest) : id;
+        return new DescriptionVersion(
+                ownId, Uuid.ZERO_UUID, topologyEpoch, storedAt, memberId, clientId, principal, digest, packed, unknown);
     }
 
     /**

@@ -5,8 +5,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,18 +34,19 @@ final class DocumentDirectory implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DocumentDirectory.class);
 
-    /** Maximum size of a file that is read. Written ones are much smaller, see {@link GroupDocument#trimmed}. */
+    /** Maximum size of a file that is read. Written ones are much smaller, see {@link HistoryLimits}. */
     private static final long MAX_FILE_BYTES = 64 << 20;
 
     private static final String UNFINISHED = ".tmp";
     private static final String DAMAGED = ".damaged";
 
     private final Path directory;
-    private final Lock lock;
+    private DirectoryLock lock;
+    private boolean closed;
 
     private volatile boolean hasUnreadable;
 
-    private DocumentDirectory(Path directory, Lock lock) {
+    private DocumentDirectory(Path directory, DirectoryLock lock) {
         this.directory = directory;
         this.lock = lock;
     }
@@ -55,10 +58,7 @@ final class DocumentDirectory implements AutoCloseable {
      */
     static DocumentDirectory open(Path path) throws IOException {
         Path directory = path.toAbsolutePath().normalize();
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory, permissions(directory, "rwx------"));
-        }
-        Lock lock = Lock.acquire(directory);
+        DirectoryLock lock = createAndLock(directory);
         try {
             removeUnfinished(directory);
             return new DocumentDirectory(directory, lock);
@@ -66,6 +66,52 @@ final class DocumentDirectory implements AutoCloseable {
             lock.close();
             throw e;
         }
+    }
+
+    private static DirectoryLock createAndLock(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory, permissions(directory, "rwx------"));
+        }
+        return DirectoryLock.acquire(directory);
+    }
+
+    /**
+     * Checks that a directory can be opened, without creating or locking it.
+     *
+     * @throws IOException if it cannot be created or written
+     */
+    static void checkWritable(Path path) throws IOException {
+        Path directory = path.toAbsolutePath().normalize();
+        Path lock = directory.resolve(DirectoryLock.FILE);
+        if (Files.exists(lock) && !Files.isWritable(lock)) {
+            throw new AccessDeniedException(lock.toString());
+        }
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new FileAlreadyExistsException(directory.toString());
+        }
+        Path existing = directory;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        // Permissions do not show whether root can write.
+        Files.delete(Files.createTempFile(existing, ".topoxy-check", null));
+    }
+
+    /** Creates and locks the directory again if it was removed. */
+    synchronized void restore() throws IOException {
+        if (!closed && !lock.isHeld()) {
+            lock.close();
+            lock = createAndLock(directory);
+            log.warn(
+                    "{} was removed or replaced. Created it again. Topoxy will request missing topology descriptions"
+                            + " from running applications.",
+                    directory);
+        }
+    }
+
+    /** Returns the last time at which a file was added, replaced or removed. */
+    FileTime lastChange() throws IOException {
+        return Files.getLastModifiedTime(directory);
     }
 
     private static void removeUnfinished(Path directory) throws IOException {
@@ -95,6 +141,7 @@ final class DocumentDirectory implements AutoCloseable {
 
     /** Replaces the group's document. If this fails, the previous document is kept. */
     void write(GroupDocument document) throws IOException {
+        restore();
         Path file = file(document.groupId());
         Path unfinished = directory.resolve(file.getFileName() + UNFINISHED);
         try {
@@ -112,7 +159,7 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     /** Opens a file for writing. Creates it if necessary, with access only for the owner. */
-    private static FileChannel openForWriting(Path file, StandardOpenOption creation) throws IOException {
+    static FileChannel openForWriting(Path file, StandardOpenOption creation) throws IOException {
         return FileChannel.open(file, Set.of(creation, StandardOpenOption.WRITE), permissions(file, "rw-------"));
     }
 
@@ -141,15 +188,18 @@ final class DocumentDirectory implements AutoCloseable {
         }
     }
 
-    /** Reads the group's document. Returns empty if there is none or if it is damaged. A damaged file is set aside. */
+    /**
+     * Reads the group's document. Returns empty if there is none or if it is damaged. A damaged file is set aside.
+     *
+     * @throws DescriptionStoreException if the document has a newer format
+     */
     Optional<GroupDocument> read(String groupId, int versions) throws IOException {
         Path file = file(groupId);
         try {
-            Optional<GroupDocument> document = GroupDocumentJson.read(content(file), versions);
-            if (document.isPresent()) {
-                requireName(file, document.get().groupId());
-            }
-            return document;
+            GroupDocument document =
+                    GroupDocumentJson.read(content(file), versions).orElseThrow(() -> newerFormat(file));
+            requireName(file, document.groupId());
+            return Optional.of(document);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (UncheckedIOException e) {
@@ -160,31 +210,44 @@ final class DocumentDirectory implements AutoCloseable {
         }
     }
 
+    private static DescriptionStoreException newerFormat(Path file) {
+        return new DescriptionStoreException("File " + file.getFileName() + " of the description store was written by"
+                + " a newer version of Topoxy. It is kept"
+                + " unchanged, so its group cannot store"
+                + " descriptions. Upgrade this proxy, or"
+                + " move the file away.");
+    }
+
     /**
      * Reads the summary of a file. Returns empty and logs a warning if the file cannot be read. A damaged file is set
      * aside.
      */
     Optional<GroupSummary> summary(Path file) {
         try {
-            FileTime touched = Files.getLastModifiedTime(file);
-            Optional<GroupSummary> summary = GroupDocumentJson.readSummary(content(file));
-            if (summary.isEmpty()) {
-                log.warn("{} was written by a newer Topoxy. Ignored it. The next push of its group replaces it.", file);
-                return summary;
-            }
-            requireName(file, summary.get().groupId());
-            return summary.map(known -> known.seen(touched.toInstant()));
-        } catch (DamagedDocumentException e) {
-            setAside(file, e);
+            return readSummary(file);
+        } catch (DescriptionStoreException e) {
+            log.warn("{}: {}", directory, e.getMessage());
         } catch (IOException | UncheckedIOException e) {
-            hasUnreadable = true;
             log.warn("Cannot read {}. Topoxy will retry when the file is needed: {}", file, e.toString());
         }
+        hasUnreadable = true;
         return Optional.empty();
     }
 
+    private Optional<GroupSummary> readSummary(Path file) throws IOException {
+        try {
+            FileTime touched = Files.getLastModifiedTime(file);
+            GroupSummary summary = GroupDocumentJson.readSummary(content(file)).orElseThrow(() -> newerFormat(file));
+            requireName(file, summary.groupId());
+            return Optional.of(summary.seen(touched.toInstant()));
+        } catch (DamagedDocumentException e) {
+            setAside(file, e);
+            return Optional.empty();
+        }
+    }
+
     /**
-     * Returns whether an I/O error prevented reading the file of any group. The file may be readable when it is needed.
+     * Returns whether the file of any group had a newer format or an I/O error. It may be readable when it is needed.
      */
     boolean hasUnreadable() {
         return hasUnreadable;
@@ -204,22 +267,23 @@ final class DocumentDirectory implements AutoCloseable {
         }
     }
 
-    private void setAside(Path file, DamagedDocumentException damage) {
+    /** Renames a damaged file, without replacing one that was renamed before. */
+    private void setAside(Path file, DamagedDocumentException damage) throws IOException {
         Path aside = directory.resolve(file.getFileName() + DAMAGED);
-        try {
-            Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            log.warn(
-                    "{} is damaged ({}). Renamed it to {}. Topoxy will request the description of its group again.",
-                    file,
-                    damage.getMessage(),
-                    aside.getFileName());
-        } catch (IOException e) {
-            log.warn("{} is damaged ({}) and cannot be renamed: {}", file, damage.getMessage(), e.toString());
+        for (int number = 2; Files.exists(aside, LinkOption.NOFOLLOW_LINKS); number++) {
+            aside = directory.resolve(file.getFileName() + "." + number + DAMAGED);
         }
+        Files.move(file, aside);
+        log.warn(
+                "{} is damaged ({}). Renamed it to {}. Topoxy will request the description of its group again.",
+                file,
+                damage.getMessage(),
+                aside.getFileName());
     }
 
+    /** Removes the group's document, unless it cannot be read. */
     void remove(String groupId) throws IOException {
-        if (Files.deleteIfExists(file(groupId))) {
+        if (read(groupId, 1).isPresent() && Files.deleteIfExists(file(groupId))) {
             sync();
         }
     }
@@ -234,64 +298,8 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        closed = true;
         lock.close();
-    }
-
-    /** The lock of a directory. The operating system releases it when the process ends, even after a crash. */
-    private static final class Lock implements AutoCloseable {
-
-        private static final String FILE = ".lock";
-
-        /**
-         * Directories locked by this process. Opening and closing the lock file a second time would release the lock of
-         * the process, so other stores of this process must not touch the file.
-         */
-        private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
-
-        private final Path directory;
-        private final FileChannel channel;
-
-        private Lock(Path directory, FileChannel channel) {
-            this.directory = directory;
-            this.channel = channel;
-        }
-
-        /**
-         * Locks an existing directory.
-         *
-         * @throws IOException if another store uses the directory, or if it is not writable
-         */
-        private static Lock acquire(Path directory) throws IOException {
-            Path real = directory.toRealPath();
-            if (!LOCKED_HERE.add(real)) {
-                throw new IOException("is used by another cluster of this proxy: set a different one for each cluster");
-            }
-            try {
-                return new Lock(real, lock(real.resolve(FILE)));
-            } catch (IOException | RuntimeException e) {
-                LOCKED_HERE.remove(real);
-                throw e;
-            }
-        }
-
-        private static FileChannel lock(Path file) throws IOException {
-            FileChannel channel = openForWriting(file, StandardOpenOption.CREATE);
-            try {
-                if (channel.tryLock() == null) {
-                    throw new IOException("is used by another process: stop it, or set a different directory");
-                }
-                return channel;
-            } catch (IOException | RuntimeException e) {
-                channel.close();
-                throw e;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
-            LOCKED_HERE.remove(directory);
-        }
     }
 }

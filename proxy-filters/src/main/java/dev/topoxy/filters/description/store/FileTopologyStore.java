@@ -44,13 +44,22 @@ public final class FileTopologyStore extends HistoryStore {
 
     private volatile @Nullable DocumentDirectory directory;
     private volatile boolean hasOmitted;
+    private volatile @Nullable DirectoryWatch watch;
 
     public FileTopologyStore(HeapShare share) {
         this(share, InstantSource.system());
     }
 
     static StoreConfigKeys keys() {
-        return StoreConfigKeys.of(DEFINITION);
+        return StoreConfigKeys.of(DEFINITION).withFileCheck(config -> {
+            try {
+                DocumentDirectory.checkWritable(
+                        Path.of(new AbstractConfig(DEFINITION, config, false).getString(DIRECTORY)));
+                return Map.of();
+            } catch (IOException | InvalidPathException e) {
+                return Map.of(DIRECTORY, "'" + config.get(DIRECTORY) + "' " + reason(e));
+            }
+        });
     }
 
     FileTopologyStore(HeapShare share, InstantSource clock) {
@@ -77,6 +86,7 @@ public final class FileTopologyStore extends HistoryStore {
                             hasOmitted = true;
                         }
                     });
+            watch = DirectoryWatch.start(opened, this);
             log.info("Loaded the topology descriptions of {} groups from {}", groups().size(), path);
             if (hasOmitted) {
                 log.warn(
@@ -129,8 +139,8 @@ public final class FileTopologyStore extends HistoryStore {
     protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
         try {
             return CompletableFuture.completedFuture(directory().read(groupId, versions));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(new UncheckedIOException(e));
+        } catch (IOException | DescriptionStoreException e) {
+            return CompletableFuture.failedFuture(explain("read", e));
         }
     }
 
@@ -138,9 +148,22 @@ public final class FileTopologyStore extends HistoryStore {
         try {
             change.run();
             return CompletableFuture.completedFuture(null);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(new UncheckedIOException(e));
+        } catch (IOException | DescriptionStoreException e) {
+            return CompletableFuture.failedFuture(explain("write", e));
         }
+    }
+
+    /** Names the cause that the operating system gives, but no path, because clients get the message. */
+    private static DescriptionStoreException explain(String action, Exception e) {
+        if (e instanceof DescriptionStoreException explained) {
+            return explained;
+        }
+        String cause = e instanceof FileSystemException failure ? failure.getReason() : e.getMessage();
+        return new DescriptionStoreException(
+                "The description store cannot " + action + " the group's file ("
+                        + Objects.requireNonNullElse(cause, e.getClass().getSimpleName())
+                        + "). Check the free space and the permissions of the directory in plugin.config.",
+                e);
     }
 
     private DocumentDirectory directory() {
@@ -150,6 +173,7 @@ public final class FileTopologyStore extends HistoryStore {
     @Override
     public void close() {
         super.close();
+        Optional.ofNullable(watch).ifPresent(DirectoryWatch::close);
         DocumentDirectory opened = directory;
         if (opened != null) {
             try {

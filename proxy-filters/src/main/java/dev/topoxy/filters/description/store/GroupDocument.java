@@ -18,15 +18,17 @@ import org.apache.kafka.common.Uuid;
  * @param versions the last distinct descriptions that have run, newest first; at least one
  * @param rejected the last distinct versions that were rejected, newest first. They only get the room that
  *     {@code versions} leaves.
+ * @param unknown what a later release has stored about the group
  */
 public record GroupDocument(
-        String groupId, Instant lastSeen, List<DescriptionVersion> versions, List<RejectedVersion> rejected) {
+        String groupId,
+        Instant lastSeen,
+        List<DescriptionVersion> versions,
+        List<RejectedVersion> rejected,
+        UnknownFields unknown) {
 
     /** Maximum number of rejected versions. */
     static final int MAX_REJECTED = 3;
-
-    /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
-    static final long MAX_JSON_BYTES = 4 << 20;
 
     public GroupDocument {
         versions = List.copyOf(versions);
@@ -34,6 +36,12 @@ public record GroupDocument(
         if (versions.isEmpty()) {
             throw new IllegalArgumentException("a document needs at least one version");
         }
+    }
+
+    /** Creates a document without unknown fields. */
+    public GroupDocument(
+            String groupId, Instant lastSeen, List<DescriptionVersion> versions, List<RejectedVersion> rejected) {
+        this(groupId, lastSeen, versions, rejected, UnknownFields.NONE);
     }
 
     /** Creates a document without rejected versions. */
@@ -73,7 +81,11 @@ public record GroupDocument(
                 .filter(known ->
                         known.version().digest().equals(rejection.version().digest()))
                 .anyMatch(known -> runningAt(known).equals(runningAt(rejection)));
-        return isKnown ? this : new GroupDocument(groupId, lastSeen, versions, rejectedWith(List.of(rejection)));
+        return isKnown ? this : withOnly(versions, rejectedWith(List.of(rejection)));
+    }
+
+    private GroupDocument withOnly(List<DescriptionVersion> newVersions, List<RejectedVersion> newRejected) {
+        return new GroupDocument(groupId, lastSeen, newVersions, newRejected, unknown);
     }
 
     /** Returns the newest of these and the other rejected versions, each description once. */
@@ -100,8 +112,15 @@ public record GroupDocument(
         } else {
             after.add(0, version);
         }
-        return new GroupDocument(
-                groupId, later(lastSeen, version.storedAt()), after.subList(0, Math.min(keep, after.size())), rejected);
+        return withOnly(after.subList(0, Math.min(keep, after.size())), rejected)
+                .seen(version.storedAt());
+    }
+
+    /** Returns the document of a group that has ended. It has all versions, but none of them is current. */
+    GroupDocument retired() {
+        List<DescriptionVersion> after = new ArrayList<>(versions);
+        after.set(0, current().retired());
+        return withOnly(after, rejected);
     }
 
     /**
@@ -129,7 +148,8 @@ public record GroupDocument(
                 groupId,
                 later(lastSeen, earlier.lastSeen),
                 merged.subList(0, Math.min(limit, merged.size())),
-                rejectedWith(earlier.rejected));
+                rejectedWith(earlier.rejected),
+                unknown.mergedWith(earlier.unknown));
     }
 
     /**
@@ -138,35 +158,35 @@ public record GroupDocument(
      */
     public GroupDocument shortened() {
         if (!rejected.isEmpty()) {
-            return new GroupDocument(groupId, lastSeen, versions, rejected.subList(0, rejected.size() - 1));
+            return withOnly(versions, rejected.subList(0, rejected.size() - 1));
         }
         int rest = versions.size() - Math.max(1, versions.size() / 4);
-        return new GroupDocument(groupId, lastSeen, versions.subList(0, Math.max(1, rest)));
+        return withOnly(versions.subList(0, Math.max(1, rest)), List.of());
     }
 
     /**
-     * Returns the document without the oldest versions that exceed {@link #MAX_JSON_BYTES}. Rejected versions go
+     * Returns the document without the oldest versions that exceed a size as JSON. Rejected versions go
      * first. The newest version is always kept.
      */
-    GroupDocument trimmed() {
+    GroupDocument trimmed(long maxBytes) {
         long bytes = 0;
         int fitting = 0;
         for (DescriptionVersion version : versions) {
             bytes += version.packed().jsonBytes();
-            if (fitting > 0 && bytes > MAX_JSON_BYTES) {
-                return new GroupDocument(groupId, lastSeen, versions.subList(0, fitting));
+            if (fitting > 0 && bytes > maxBytes) {
+                return withOnly(versions.subList(0, fitting), List.of());
             }
             fitting++;
         }
         List<RejectedVersion> kept = new ArrayList<>();
         for (RejectedVersion rejection : rejected) {
             long more = rejection.version().packed().jsonBytes();
-            if (bytes + more <= MAX_JSON_BYTES) {
+            if (bytes + more <= maxBytes) {
                 bytes += more;
                 kept.add(rejection);
             }
         }
-        return new GroupDocument(groupId, lastSeen, versions, kept);
+        return withOnly(versions, kept);
     }
 
     /** Returns the size of all descriptions as JSON, in bytes. */
@@ -178,7 +198,7 @@ public record GroupDocument(
 
     /** Returns the document of a group that was alive at the given time. */
     public GroupDocument seen(Instant when) {
-        return new GroupDocument(groupId, later(lastSeen, when), versions, rejected);
+        return new GroupDocument(groupId, later(lastSeen, when), versions, rejected, unknown);
     }
 
     /** Returns the summary that a store keeps in memory. */

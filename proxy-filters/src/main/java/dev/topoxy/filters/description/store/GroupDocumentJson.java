@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.topoxy.core.limit.HeapSize;
 import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes documents as human-readable JSON. Descriptions use the field names of the protocol's JSON form.
  * Documents are streamed: reading packs each description without creating its objects.
+ *
+ * <p>A later release can add fields without a new format, because unknown fields are kept. The format is the first
+ * field, and nothing after a newer one is read.
  */
 public final class GroupDocumentJson {
 
@@ -49,13 +54,12 @@ public final class GroupDocumentJson {
 
     private static final Set<String> HEADER = Set.of(FORMAT, GROUP_ID, LAST_SEEN);
 
-    /**
-     * Fields that are kept while reading. Other programs can write to the store, so unknown fields must not take
-     * memory.
-     */
-    private static final Set<String> TEXTS = Set.of(
-            FORMAT, GROUP_ID, LAST_SEEN, ID, BASE_ID, DIGEST, EPOCH, STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL,
-            REASON);
+    private static final Set<String> VERSION_TEXTS =
+            Set.of(ID, BASE_ID, DIGEST, EPOCH, STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL);
+
+    /** The heap for one document with packed descriptions. It must not fall below what released versions have read. */
+    private static final long MAX_HEAP_BYTES =
+            Math.max(5 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** Stands for the description that the reader of a summary has skipped. */
     private static final PackedJson SKIPPED = PackedJson.of(new byte[0]);
@@ -65,15 +69,17 @@ public final class GroupDocumentJson {
 
     private final JsonParser json;
     private final int maxVersions;
-    private final Map<String, String> header = new HashMap<>();
+    private final long maxHeapBytes;
+    private final Fields header = new Fields();
     private final List<DescriptionVersion> versions = new ArrayList<>();
     private final List<RejectedVersion> rejected = new ArrayList<>();
-    private long jsonBytes;
+    private long heapBytes;
     private int versionCount;
 
-    private GroupDocumentJson(JsonParser json, int maxVersions) {
+    private GroupDocumentJson(JsonParser json, int maxVersions, long maxHeapBytes) {
         this.json = json;
         this.maxVersions = maxVersions;
+        this.maxHeapBytes = maxHeapBytes;
     }
 
     /** Returns the document as JSON in UTF-8. */
@@ -117,6 +123,7 @@ public final class GroupDocumentJson {
             }
             json.writeEndArray();
         }
+        document.unknown().write(json);
         json.writeEndObject();
     }
 
@@ -130,11 +137,8 @@ public final class GroupDocumentJson {
         json.writeStringField(CLIENT_ID, version.clientId());
         json.writeStringField(PRINCIPAL, version.principal());
         json.writeFieldName(DESCRIPTION);
-        try (JsonParser packed =
-                PackedJson.FACTORY.createParser(version.packed().open())) {
-            packed.nextToken();
-            json.copyCurrentStructure(packed);
-        }
+        version.packed().copyTo(json);
+        version.unknown().write(json);
     }
 
     /** Reads a document with all its versions, see {@link #read(InputStream, int)}. */
@@ -147,15 +151,23 @@ public final class GroupDocumentJson {
      * {@link DescriptionVersion#unpack} does.
      *
      * @param in the document; closed by this method
-     * @param maxVersions the maximum number of versions to read, newest first, at least 1. Versions beyond the size
-     *     limit of {@link GroupDocument#trimmed} are skipped as well. With 1, so are rejected versions.
+     * @param maxVersions the maximum number of versions to read, newest first, at least 1. With 1, rejected
+     *     versions and unknown fields are skipped as well.
      * @return the document, or empty if it has a newer format than this version supports
      * @throws DamagedDocumentException if the content is not a document
+     * @throws DescriptionStoreException if the versions do not fit into the heap
      * @throws UncheckedIOException if the stream cannot be read
      */
     public static Optional<GroupDocument> read(InputStream in, int maxVersions) throws DamagedDocumentException {
+        return read(in, maxVersions, MAX_HEAP_BYTES);
+    }
+
+    static Optional<GroupDocument> read(InputStream in, int maxVersions, long maxHeapBytes)
+            throws DamagedDocumentException {
         try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
-            return new GroupDocumentJson(json, maxVersions).document();
+            return new GroupDocumentJson(json, maxVersions, maxHeapBytes).document();
+        } catch (DescriptionStoreException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             throw damage(e);
         }
@@ -172,7 +184,7 @@ public final class GroupDocumentJson {
      */
     static Optional<GroupSummary> readSummary(InputStream in) throws DamagedDocumentException {
         try (JsonParser json = PackedJson.FACTORY.createParser(in)) {
-            var reader = new GroupDocumentJson(json, SUMMARY);
+            var reader = new GroupDocumentJson(json, SUMMARY, MAX_HEAP_BYTES);
             return reader.document().map(document -> document.summary(reader.versionCount));
         } catch (IOException | RuntimeException e) {
             throw damage(e);
@@ -203,36 +215,45 @@ public final class GroupDocumentJson {
                 readVersions();
             } else if (name.equals(REJECTED) && value == JsonToken.START_ARRAY) {
                 readRejected();
+            } else if (HEADER.contains(name)) {
+                header.readText(name);
+            } else if (name.equals(VERSIONS) || name.equals(REJECTED)) {
+                json.skipChildren();
             } else {
-                keep(name, value, header);
+                header.readUnknown(name);
+            }
+            if (name.equals(FORMAT) && isNewer()) {
+                break;
             }
         }
-        if (!isComplete()) {
-            requireEnd();
+        if (isNewer()) {
+            return Optional.empty();
         }
-        return isNewer()
-                ? Optional.empty()
-                : Optional.of(new GroupDocument(
-                        text(header, GROUP_ID), Instant.parse(text(header, LAST_SEEN)), versions, rejected));
+        if (!isComplete() && json.nextToken() != null) {
+            throw new DamagedDocumentException("unexpected content after the document");
+        }
+        return Optional.of(new GroupDocument(
+                header.text(GROUP_ID),
+                Instant.parse(header.text(LAST_SEEN)),
+                versions,
+                rejected,
+                new UnknownFields(header.unknown)));
+    }
+
+    private boolean isNewer() {
+        return Integer.parseInt(header.text(FORMAT)) > NEWEST_FORMAT;
     }
 
     /** Returns whether the rest of the document can be skipped. */
     private boolean isComplete() {
-        return maxVersions == 1 && !versions.isEmpty() && header.keySet().containsAll(HEADER);
+        return maxVersions == 1 && !versions.isEmpty() && header.texts.keySet().containsAll(HEADER);
     }
 
     private void readVersions() throws IOException {
         while (!isComplete() && json.nextToken() != JsonToken.END_ARRAY) {
             versionCount++;
-            boolean wanted =
-                    versions.isEmpty() || (versions.size() < maxVersions && jsonBytes < GroupDocument.MAX_JSON_BYTES);
-            if (wanted) {
-                Map<String, String> fields = new HashMap<>();
-                PackedJson description = readVersion(fields);
-                // The versions of a newer format may contain anything.
-                if (!header.containsKey(FORMAT) || !isNewer()) {
-                    versions.add(version(fields, description));
-                }
+            if (versions.isEmpty() || versions.size() < maxVersions) {
+                versions.add(readVersion(false).version());
             } else {
                 json.skipChildren();
             }
@@ -242,79 +263,38 @@ public final class GroupDocumentJson {
     /** Skips incomplete entries, which must not cost a group the versions that have run. */
     private void readRejected() throws IOException {
         while (json.nextToken() != JsonToken.END_ARRAY) {
-            boolean wanted = maxVersions > 1
-                    && rejected.size() < GroupDocument.MAX_REJECTED
-                    && jsonBytes < GroupDocument.MAX_JSON_BYTES;
-            if (wanted && json.isExpectedStartObjectToken()) {
-                Map<String, String> fields = new HashMap<>();
-                PackedJson description = readVersion(fields);
-                rejection(fields, description).ifPresent(rejected::add);
+            if (maxVersions > 1 && json.isExpectedStartObjectToken()) {
+                readVersion(true).rejection().ifPresent(rejected::add);
             } else {
                 json.skipChildren();
             }
         }
     }
 
-    private static Optional<RejectedVersion> rejection(Map<String, String> fields, @Nullable PackedJson description) {
-        try {
-            return Optional.of(new RejectedVersion(version(fields, description), text(fields, REASON)));
-        } catch (IllegalArgumentException | DateTimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private void requireEnd() throws IOException, DamagedDocumentException {
-        if (json.nextToken() != null) {
-            throw new DamagedDocumentException("unexpected content after the document");
-        }
-    }
-
-    private boolean isNewer() {
-        return Integer.parseInt(text(header, FORMAT)) > NEWEST_FORMAT;
-    }
-
-    /** Reads the string fields of a version. Packs and returns its description, if it has one. */
-    private @Nullable PackedJson readVersion(Map<String, String> fields) throws IOException {
-        PackedJson description = null;
+    private Fields readVersion(boolean isRejected) throws IOException {
+        requireHeap();
+        Fields fields = new Fields();
         startObject();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
-            JsonToken value = json.nextToken();
-            if (name.equals(DESCRIPTION) && maxVersions == SUMMARY) {
-                json.skipChildren();
-                description = SKIPPED;
-            } else if (name.equals(DESCRIPTION)) {
-                description = PackedJson.written(copy -> copy.copyCurrentStructure(json));
-                jsonBytes += description.jsonBytes();
+            json.nextToken();
+            if (name.equals(DESCRIPTION)) {
+                fields.readDescription();
+            } else if (VERSION_TEXTS.contains(name) || (isRejected && name.equals(REASON))) {
+                fields.readText(name);
             } else {
-                keep(name, value, fields);
+                fields.readUnknown(name);
             }
         }
-        return description;
+        heapBytes += HeapSize.of(List.of(fields.texts, Optional.ofNullable(fields.description)));
+        return fields;
     }
 
-    private static DescriptionVersion version(Map<String, String> fields, @Nullable PackedJson description) {
-        if (description == null) {
-            throw new IllegalArgumentException(DESCRIPTION + " is missing");
-        }
-        return new DescriptionVersion(
-                Uuid.fromString(text(fields, ID)),
-                Uuid.fromString(text(fields, BASE_ID)),
-                Integer.parseInt(text(fields, EPOCH)),
-                Instant.parse(text(fields, STORED_AT)),
-                text(fields, MEMBER_ID),
-                text(fields, CLIENT_ID),
-                text(fields, PRINCIPAL),
-                text(fields, DIGEST),
-                description);
-    }
-
-    /** Keeps the value of a known field, and skips the value of any other. */
-    private void keep(String name, JsonToken value, Map<String, String> fields) throws IOException {
-        if (value.isScalarValue() && TEXTS.contains(name)) {
-            fields.put(name, json.getText());
-        } else {
-            json.skipChildren();
+    /** Fails instead of returning a part of the document, which the next push would store in place of the whole. */
+    private void requireHeap() {
+        if (heapBytes > maxHeapBytes) {
+            throw new DescriptionStoreException("The stored history of the group takes more than the " + maxHeapBytes
+                    + " bytes of heap that the proxy can spare for one. It is kept unchanged. Raise -Xmx.");
         }
     }
 
@@ -324,12 +304,72 @@ public final class GroupDocumentJson {
         }
     }
 
-    /** Returns the value of a required field. */
-    private static String text(Map<String, String> fields, String name) {
-        String value = fields.get(name);
-        if (value == null) {
-            throw new IllegalArgumentException(name + " is missing");
+    /** The fields of one JSON object. Each method that reads consumes the value at which the parser is. */
+    private final class Fields {
+        private final Map<String, String> texts = new HashMap<>();
+        private final Map<String, PackedJson> unknown = new LinkedHashMap<>();
+        private @Nullable PackedJson description;
+
+        void readText(String name) throws IOException {
+            if (json.currentToken().isScalarValue()) {
+                texts.put(name, json.getText());
+            } else {
+                json.skipChildren();
+            }
         }
-        return value;
+
+        void readDescription() throws IOException {
+            if (maxVersions == SUMMARY) {
+                json.skipChildren();
+                description = SKIPPED;
+            } else {
+                description = PackedJson.read(json);
+            }
+        }
+
+        void readUnknown(String name) throws IOException {
+            if (maxVersions > 1) {
+                requireHeap();
+                PackedJson value = PackedJson.read(json);
+                unknown.put(name, value);
+                heapBytes += HeapSize.of(Map.of(name, value));
+            } else {
+                json.skipChildren();
+            }
+        }
+
+        /** Returns the value of a required field. */
+        String text(String name) {
+            String value = texts.get(name);
+            if (value == null) {
+                throw new IllegalArgumentException(name + " is missing");
+            }
+            return value;
+        }
+
+        DescriptionVersion version() {
+            if (description == null) {
+                throw new IllegalArgumentException(DESCRIPTION + " is missing");
+            }
+            return new DescriptionVersion(
+                    Uuid.fromString(text(ID)),
+                    Uuid.fromString(text(BASE_ID)),
+                    Integer.parseInt(text(EPOCH)),
+                    Instant.parse(text(STORED_AT)),
+                    text(MEMBER_ID),
+                    text(CLIENT_ID),
+                    text(PRINCIPAL),
+                    text(DIGEST),
+                    description,
+                    new UnknownFields(unknown));
+        }
+
+        Optional<RejectedVersion> rejection() {
+            try {
+                return Optional.of(new RejectedVersion(version(), text(REASON)));
+            } catch (IllegalArgumentException | DateTimeException e) {
+                return Optional.empty();
+            }
+        }
     }
 }

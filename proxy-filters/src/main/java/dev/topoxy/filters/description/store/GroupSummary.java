@@ -17,6 +17,11 @@ import org.apache.kafka.common.Uuid;
 public record GroupSummary(
         String groupId, Instant lastSeen, Uuid id, Uuid baseId, String digest, Instant storedAt, int versions) {
 
+    /** Returns whether the newest version can be that of a running group: it is neither retired nor damaged. */
+    public boolean hasCurrent() {
+        return !baseId.equals(Uuid.ZERO_UUID);
+    }
+
     /** Returns the summary of a group whose newest description cannot be read. */
     GroupSummary withoutId() {
         return new GroupSummary(groupId, lastSeen, Uuid.ZERO_UUID, Uuid.ZERO_UUID, digest, storedAt, versions);

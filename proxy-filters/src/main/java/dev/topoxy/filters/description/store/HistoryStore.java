@@ -51,6 +51,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     private static final int DEFAULT_HISTORY = 10;
     private static final int MAX_HISTORY = 1_000;
+    private static final int ALL_VERSIONS = Integer.MAX_VALUE;
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
     /** The least that a waiting operation counts in the backlog, for its futures. */
@@ -77,7 +78,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile StoreSettings settings = StoreSettings.of(Map.of());
-    private volatile int history = DEFAULT_HISTORY;
+    private volatile HistoryLimits limits = new HistoryLimits(DEFAULT_HISTORY);
     private volatile boolean closed;
 
     /**
@@ -105,7 +106,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public void configure(Map<String, ?> configs) {
-        history = new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY);
+        limits = new HistoryLimits(new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY));
         settings = StoreSettings.of(configs);
         sweepLater();
     }
@@ -128,11 +129,12 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return put(document);
     }
 
-    /** Removes the group's document if it exists. */
+    /** Removes the group's document if it exists. Fails if it cannot be read. */
     protected abstract CompletableFuture<Void> delete(String groupId);
 
     /**
-     * Reads the group's document. Completes with empty if there is no readable document.
+     * Reads the group's document. Completes with empty if there is none. Fails if there is one that cannot be read,
+     * preferably with {@link DescriptionStoreException}. This class then does not replace it.
      *
      * @param versions the number of versions needed, newest first
      */
@@ -143,7 +145,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * put.
      */
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        return fetch(groupId, history)
+        return fetch(groupId, ALL_VERSIONS)
                 .thenCompose(document -> document.isPresent()
                         ? put(document.get().seen(seen))
                         : CompletableFuture.completedFuture(null));
@@ -169,7 +171,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     /** Returns the number of distinct descriptions to keep per group. */
     protected final int history() {
-        return history;
+        return limits.maxVersions();
     }
 
     /** Returns the heap for the stores of all clusters. */
@@ -205,7 +207,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                         .orElseGet(() -> !mayContain(groupId));
     }
 
-    /** Returns whether the group has no summary, although the store may have its document. */
+    @Override
     public final boolean isOmitted(String groupId) {
         return summary(groupId).isEmpty() && mayContain(groupId);
     }
@@ -230,19 +232,19 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                 : inTurn(
                         groupId,
                         version,
-                        () -> read(groupId, history).thenCompose(before -> write(groupId, before, version)));
+                        () -> read(groupId, ALL_VERSIONS).thenCompose(before -> write(groupId, before, version)));
     }
 
     private CompletableFuture<Void> write(String groupId, Optional<GroupDocument> before, DescriptionVersion version) {
         Optional<GroupSummary> known = summary(groupId);
-        if (known.filter(newest ->
-                        newest.id().equals(version.id()) && newest.digest().equals(version.digest()))
+        if (known.filter(newest -> newest.id().equals(version.id())
+                        && newest.baseId().equals(version.baseId())
+                        && newest.digest().equals(version.digest()))
                 .isPresent()) {
             return CompletableFuture.completedFuture(null);
         }
-        GroupDocument after = before.map(document -> document.with(version, history))
-                .orElseGet(() -> GroupDocument.of(groupId, version))
-                .trimmed();
+        GroupDocument after = before.map(document -> limits.add(document, version))
+                .orElseGet(() -> GroupDocument.of(groupId, version));
         if (reportsLocalChanges()) {
             return put(after);
         }
@@ -288,17 +290,38 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         }
     }
 
-    /** Reads the document. If it turns out to be unreadable, the group starts with an empty history. */
+    /** Reads the document, even one that is not in the index. If it is gone, the group starts with an empty history. */
     private CompletableFuture<Optional<GroupDocument>> read(String groupId, int versions) {
-        if (!mayHave(groupId)) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
+        boolean wasKnown = summary(groupId).isPresent();
         return fetch(groupId, versions).thenApply(document -> {
-            if (document.isEmpty()) {
+            if (wasKnown && document.isEmpty()) {
                 unregister(groupId);
             }
             return document;
         });
+    }
+
+    /** Unregisters a group if its document is gone. */
+    final CompletableFuture<Void> verify(String groupId) {
+        return inTurn(groupId, groupId, () -> read(groupId, 1).thenAccept(document -> {}));
+    }
+
+    /** Leaves a group that has ended without a current description. Its history stays until it expires. */
+    public final CompletableFuture<Void> retire(String groupId) {
+        return inTurn(
+                groupId,
+                groupId,
+                () -> read(groupId, ALL_VERSIONS)
+                        .thenCompose(before -> before.filter(
+                                        document -> document.summary().hasCurrent())
+                                .map(document -> putRetired(document.retired().seen(clock.instant())))
+                                .orElseGet(() -> CompletableFuture.completedFuture(null))));
+    }
+
+    private CompletableFuture<Void> putRetired(GroupDocument retired) {
+        // Even if the write fails, the new group is asked for its description.
+        index.update(retired.groupId(), summary -> retired.summary());
+        return put(retired);
     }
 
     /** Removes all descriptions of a group, if there are any. */
@@ -366,7 +389,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final Optional<GroupDocument> document(String groupId) {
-        return turns.submit(groupId, () -> read(groupId, history))
+        return turns.submit(groupId, () -> read(groupId, ALL_VERSIONS))
                 .copy()
                 .orTimeout(DOCUMENT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
@@ -374,7 +397,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final void addRejected(String groupId, RejectedVersion version) {
-        if (history == 1) {
+        if (history() == 1) {
             return;
         }
         // The last quarter of the memory is for versions that run.
@@ -392,11 +415,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     }
 
     private CompletableFuture<Void> reject(String groupId, RejectedVersion version) {
-        return read(groupId, history)
-                .thenCompose(before -> before.map(
-                                document -> document.with(version).trimmed())
+        return read(groupId, ALL_VERSIONS)
+                .thenCompose(before -> before.map(document -> limits.add(document, version))
                         .filter(after -> after.rejected().contains(version) && !before.equals(Optional.of(after)))
-                        .map(this::putRejected)
+                        .map(after -> putRejected(after.seen(clock.instant())))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 

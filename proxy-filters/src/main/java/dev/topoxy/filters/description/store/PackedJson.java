@@ -11,11 +11,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.jspecify.annotations.Nullable;
 
 /** Compressed JSON in memory. Takes much less heap than the objects of a description. Immutable. */
 public final class PackedJson {
@@ -127,6 +129,43 @@ public final class PackedJson {
     /** Returns the JSON in UTF-8 as a stream that decompresses while it is read. */
     public InputStream open() {
         return new InflaterInputStream(new ByteArrayInputStream(deflated));
+    }
+
+    /** Writes the JSON as the next value. */
+    void copyTo(JsonGenerator out) throws IOException {
+        try (JsonParser json = FACTORY.createParser(open())) {
+            json.nextToken();
+            copy(json, out);
+        }
+    }
+
+    /** Packs the value at which the parser is. */
+    static PackedJson read(JsonParser json) {
+        return written(out -> copy(json, out));
+    }
+
+    /** Unlike {@link JsonGenerator#copyCurrentStructure}, this does not round numbers. */
+    private static void copy(JsonParser json, JsonGenerator out) throws IOException {
+        int depth = 0;
+        do {
+            JsonToken token = json.currentToken();
+            if (token.isNumeric()) {
+                out.writeNumber(json.getText());
+            } else {
+                out.copyCurrentEvent(json);
+            }
+            depth += (token.isStructStart() ? 1 : 0) - (token.isStructEnd() ? 1 : 0);
+        } while (depth > 0 && json.nextToken() != null);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PackedJson packed && Arrays.equals(deflated, packed.deflated);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(deflated);
     }
 
     /** Returns the size of the uncompressed JSON in bytes. */

@@ -14,6 +14,9 @@ public interface TopologyHistory {
     /** Returns the summary of a group. Does not block. */
     Optional<GroupSummary> summary(String groupId);
 
+    /** Returns whether the group has no summary, although {@link #document} may find descriptions. Does not block. */
+    boolean isOmitted(String groupId);
+
     /**
      * Returns whether anything is known about the group, such as a description. Also returns true
      * while the store is still loading. Does not block.

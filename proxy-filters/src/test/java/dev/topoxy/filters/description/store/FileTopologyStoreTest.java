@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
@@ -194,14 +195,94 @@ class FileTopologyStoreTest {
     }
 
     @Test
-    void a_file_in_a_newer_format_is_kept_until_the_next_push_of_its_group() throws Exception {
-        Path file = file(temporary, "g");
-        Files.writeString(file, "{\"format\":2}");
+    void a_file_in_a_newer_format_is_never_changed() throws Exception {
+        String newer = "{\"format\":2,\"versions\":[1]}";
+        Path file = Files.writeString(file(temporary, "g"), newer);
+        try (LogLines lines = new LogLines(DocumentDirectory.class)) {
+            FileTopologyStore store = open(temporary);
+            assertThat(lines.warnings()).singleElement().asString().contains("newer version", "Upgrade");
+            assertNotChanged(store, file, newer);
+        }
+    }
+
+    @Test
+    void a_file_that_gets_a_newer_format_while_the_store_is_open_is_never_changed() throws Exception {
         FileTopologyStore store = open(temporary);
-        assertThat(Files.readString(file)).isEqualTo("{\"format\":2}");
-        assertThat(store.lacks("g", ID)).isTrue();
+        push(store, "g", OTHER, "b").join();
+        String newer = "{\"format\":2}";
+        assertNotChanged(store, Files.writeString(file(temporary, "g"), newer), newer);
+
+        Path copied = Files.writeString(file(temporary, "copied"), newer);
+        assertThat(push(store, "copied", ID, "a")).isCompletedExceptionally();
+        assertThat(copied).hasContent(newer);
+    }
+
+    private static void assertNotChanged(FileTopologyStore store, Path file, String content) {
+        var description = Descriptions.withProcessor("r");
+        store.addRejected(
+                "g",
+                new RejectedVersion(
+                        DescriptionVersion.pushed(new PushedBy("m1", 0, ID), ID, description, Instant.now()), "No."));
+        for (var change : List.of(push(store, "g", ID, "a"), store.retire("g"), store.remove("g"))) {
+            assertThatThrownBy(change::join).hasMessageContaining("newer version");
+        }
+        assertThat(file).hasContent(content);
+    }
+
+    @Test
+    void a_damaged_file_is_neither_deleted_nor_replaced_by_a_later_one() throws Exception {
+        FileTopologyStore store = open(temporary);
+        for (String damage : List.of("first", "second")) {
+            push(store, "g", ID, "a").join();
+            Files.writeString(file(temporary, "g"), damage);
+            store.remove("g").join();
+        }
+        assertThat(temporary.resolve(GroupFileName.of("g") + ".damaged")).hasContent("first");
+        assertThat(temporary.resolve(GroupFileName.of("g") + ".2.damaged")).hasContent("second");
+    }
+
+    @Test
+    void a_removed_directory_is_created_again_and_its_descriptions_are_missing() throws Exception {
+        Path directory = temporary.resolve("store");
+        FileTopologyStore store = open(directory);
         push(store, "g", ID, "a").join();
-        assertStored(store, "g", ID, "a");
+
+        Files.move(directory, temporary.resolve("removed"));
+
+        Awaitility.await().until(() -> store.lacks("g", ID));
+        assertThat(names(directory)).containsExactly(".lock");
+        assertThatThrownBy(() -> open(directory)).hasMessageContaining("is used by another");
+    }
+
+    @Test
+    void a_push_right_after_the_directory_was_removed_is_stored() throws Exception {
+        Path directory = temporary.resolve("store");
+        FileTopologyStore store = open(directory);
+        push(store, "g", ID, "a").join();
+
+        Files.move(directory, temporary.resolve("removed"));
+        push(store, "g", ID, "a").join();
+
+        assertStored(reopen(store, directory), "g", ID, "a");
+    }
+
+    @Test
+    void a_retired_history_survives_a_restart_until_it_expires() {
+        var now = new AtomicReference<>(Instant.now());
+        FileTopologyStore first = open(temporary);
+        push(first, "g", ID, "a").join();
+        first.retire("g").join();
+        first.close();
+
+        try (var store = new FileTopologyStore(SHARE, now::get)) {
+            store.configure(Map.of("directory", temporary.toString()));
+            assertThat(store.lacks("g", ID)).isTrue();
+            assertThat(store.document("g").orElseThrow().versions()).hasSize(1);
+
+            now.set(now.get().plus(Duration.ofDays(8)));
+            store.sweep();
+            assertThat(file(temporary, "g")).doesNotExist();
+        }
     }
 
     @Test
@@ -287,7 +368,7 @@ class FileTopologyStoreTest {
             assertThatThrownBy(() -> Files.write(ballast, new byte[1 << 20])).isInstanceOf(IOException.class);
 
             CompletableFuture<Void> failed = push(store, "g", OTHER, "b");
-            assertThat(failed).isCompletedExceptionally();
+            assertThatThrownBy(failed::join).hasMessageContaining("No space left on device");
             assertStored(store, "g", ID, "a");
             assertThat(names(disk)).noneMatch(name -> name.endsWith(".tmp"));
 

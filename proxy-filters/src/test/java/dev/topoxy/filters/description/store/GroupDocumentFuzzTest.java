@@ -16,14 +16,7 @@ class GroupDocumentFuzzTest {
         Optional<GroupDocument> document = document(bytes);
         if (document.isPresent()) {
             GroupDocument read = document.get();
-            // A full read skips the versions beyond the size limit, which a summary counts.
-            int versions = summary.orElseThrow().versions();
-            assertThat(versions).isGreaterThanOrEqualTo(read.versions().size());
-            assertThat(summary)
-                    .contains(read.summary(
-                            bytes.length < GroupDocument.MAX_JSON_BYTES
-                                    ? read.versions().size()
-                                    : versions));
+            assertThat(summary).contains(read.summary());
             assertThat(GroupDocumentJson.read(GroupDocumentJson.write(read))).contains(read);
             assertThat(GroupFileName.isValid(GroupFileName.of(read.groupId()))).isTrue();
             assertThat(GroupDocumentJson.readSummary(GroupDocumentJson.write(read)))

@@ -128,6 +128,43 @@ class GroupDocumentTest {
     }
 
     @Test
+    void fields_of_a_later_release_survive_every_change() throws Exception {
+        GroupDocument known = GroupDocument.of("g", version(1, "a")).with(new RejectedVersion(version(2, "r"), "No."));
+        List<String> added = List.of(
+                "\"owner\":{\"teams\":[\"a\",null,true],\"share\":0.10000000000000000001}",
+                "\"commit\":\"abc\"",
+                "\"reviewer\":7",
+                "\"stateless\":false");
+        String json = new String(GroupDocumentJson.write(known), StandardCharsets.UTF_8)
+                .replace("\"versions\":[{", added.get(0) + ",\"versions\":[{" + added.get(1) + ",")
+                .replace("\"rejected\":[{", "\"rejected\":[{" + added.get(2) + ",")
+                .replaceFirst("\"globalStores\"", added.get(3) + ",$0");
+        GroupDocument read =
+                GroupDocumentJson.read(json.getBytes(StandardCharsets.UTF_8)).orElseThrow();
+
+        GroupDocument changed = read.retired()
+                .with(version(3, "a"), 10)
+                .with(version(4, "b"), 10)
+                .with(new RejectedVersion(version(5, "s"), "No."))
+                .trimmed(HistoryLimits.MAX_JSON_BYTES);
+        GroupDocument merged = GroupDocument.of("g", version(6, "c")).mergedWith(changed, 10);
+
+        assertThat(new String(GroupDocumentJson.write(merged), StandardCharsets.UTF_8))
+                .contains(added);
+    }
+
+    /** Earlier releases serve the newest version for its id and its base id. */
+    @Test
+    void a_retired_version_has_no_id_of_its_topology() {
+        DescriptionVersion running = version(1, "a");
+
+        DescriptionVersion retired = GroupDocument.of("g", running).retired().current();
+
+        assertThat(List.of(retired.id(), retired.baseId())).doesNotContain(running.baseId());
+        assertThat(retired.withIdsOf(running)).isEqualTo(running);
+    }
+
+    @Test
     void documents_use_the_field_names_of_the_kafka_protocol() {
         String json = new String(
                 GroupDocumentJson.write(GroupDocument.of("g", version(1, ALL_KINDS))), StandardCharsets.UTF_8);
@@ -143,7 +180,7 @@ class GroupDocumentTest {
     void the_oldest_versions_are_removed_when_a_document_becomes_too_large() {
         GroupDocument document = GroupDocument.of("g", version(1, large('a')));
         for (int i = 2; i <= 10; i++) {
-            document = document.with(version(i, large((char) ('a' + i))), 10).trimmed();
+            document = document.with(version(i, large((char) ('a' + i))), 10).trimmed(HistoryLimits.MAX_JSON_BYTES);
         }
         assertThat(document.versions()).hasSize(4).startsWith(version(10, large((char) ('a' + 10))));
         assertThat(GroupDocumentJson.write(document)).hasSizeLessThan(5 << 20);
@@ -197,7 +234,7 @@ class GroupDocumentTest {
 
     @Test
     void a_document_in_a_newer_format_is_not_reported_as_damaged() throws Exception {
-        byte[] newer = "{\"format\":2,\"whatever\":[{}]}".getBytes(StandardCharsets.UTF_8);
+        byte[] newer = "{\"format\":2,\"versions\":[7]} and more".getBytes(StandardCharsets.UTF_8);
         assertThat(GroupDocumentJson.read(newer)).isEmpty();
         assertThat(GroupDocumentJson.readSummary(newer)).isEmpty();
     }

@@ -136,8 +136,9 @@ class RejectedVersionsTest {
         run("b");
         GroupDocument before = document();
         RejectedVersion small = rejection("c");
-        RejectedVersion large = rejection("x".repeat((int) GroupDocument.MAX_JSON_BYTES));
-        assertThat(before.with(small).with(large).trimmed()).isEqualTo(before.with(small));
+        RejectedVersion large = rejection("x".repeat((int) HistoryLimits.MAX_JSON_BYTES));
+        assertThat(before.with(small).with(large).trimmed(HistoryLimits.MAX_JSON_BYTES))
+                .isEqualTo(before.with(small));
         assertThat(before.with(small).shortened()).isEqualTo(before);
     }
 

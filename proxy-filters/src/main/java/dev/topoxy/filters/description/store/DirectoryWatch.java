@@ -1,0 +1,75 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that the directory of a store or some of its files were removed. Heartbeats only use the index of the store,
+ * so their groups would not be asked for descriptions otherwise.
+ */
+final class DirectoryWatch implements AutoCloseable {
+
+    private static final int INTERVAL_SECONDS = 2;
+
+    private final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(DirectoryWatch.class), Duration.ofMinutes(1));
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-directory", true));
+    private final DocumentDirectory directory;
+    private final HistoryStore store;
+
+    private @Nullable FileTime checkedChange;
+
+    private DirectoryWatch(DocumentDirectory directory, HistoryStore store) {
+        this.directory = directory;
+        this.store = store;
+    }
+
+    static DirectoryWatch start(DocumentDirectory directory, HistoryStore store) {
+        var watch = new DirectoryWatch(directory, store);
+        var unused =
+                watch.thread.scheduleWithFixedDelay(watch::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        return watch;
+    }
+
+    private void check() {
+        try {
+            directory.restore();
+            FileTime change = directory.lastChange();
+            if (!change.equals(checkedChange)) {
+                forgetMissing(directory.files().stream()
+                        .map(file -> file.getFileName().toString())
+                        .collect(Collectors.toSet()));
+                checkedChange = change;
+            }
+        } catch (IOException | RuntimeException e) {
+            warnings.warn(
+                    "unusable",
+                    "Cannot use the directory of the description store. Topoxy will retry: {}",
+                    e.toString());
+        }
+    }
+
+    private void forgetMissing(Set<String> fileNames) {
+        for (String groupId : store.groups()) {
+            if (!fileNames.contains(GroupFileName.of(groupId))) {
+                store.verify(groupId).join();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Adds versions to a history within its limits, and logs each time that a limit drops one. */
+final class HistoryLimits {
+
+    /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
+    static final long MAX_JSON_BYTES = 4 << 20;
+
+    private final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(HistoryLimits.class), Duration.ofMinutes(1), 100);
+    private final int maxVersions;
+
+    HistoryLimits(int maxVersions) {
+        this.maxVersions = maxVersions;
+    }
+
+    int maxVersions() {
+        return maxVersions;
+    }
+
+    /** Returns the document after a push. */
+    GroupDocument add(GroupDocument before, DescriptionVersion version) {
+        GroupDocument after = before.with(version, maxVersions);
+        logDropped(
+                Level.INFO,
+                before.with(version, Integer.MAX_VALUE),
+                after,
+                "It keeps " + maxVersions + " versions. To keep more, raise history in plugin.config.");
+        return trim(after, before);
+    }
+
+    /** Returns the document after a rejection, which never drops a version that has run. */
+    GroupDocument add(GroupDocument before, RejectedVersion version) {
+        GroupDocument after = before.with(version);
+        logDropped(Level.INFO, before, after, "It keeps " + GroupDocument.MAX_REJECTED + " rejected versions.");
+        return trim(after, before);
+    }
+
+    /** A history that an earlier release has let grow beyond the limit may keep its size. */
+    private GroupDocument trim(GroupDocument document, GroupDocument before) {
+        long maxBytes = Math.max(MAX_JSON_BYTES, before.jsonBytes());
+        GroupDocument trimmed = document.trimmed(maxBytes);
+        logDropped(Level.WARN, document, trimmed, "All versions together may take " + maxBytes + " bytes as JSON.");
+        return trimmed;
+    }
+
+    private void logDropped(Level level, GroupDocument before, GroupDocument after, String limit) {
+        List<DescriptionVersion> ran = before.versions();
+        logDropped(
+                level,
+                before.groupId(),
+                ran.subList(Math.min(ran.size(), after.versions().size()), ran.size()),
+                limit);
+        List<String> kept =
+                after.rejected().stream().map(each -> each.version().digest()).toList();
+        logDropped(
+                level,
+                before.groupId(),
+                before.rejected().stream()
+                        .map(RejectedVersion::version)
+                        .filter(version -> !kept.contains(version.digest()))
+                        .toList(),
+                limit);
+    }
+
+    private void logDropped(Level level, String groupId, Collection<DescriptionVersion> dropped, String limit) {
+        dropped.forEach(version -> log.log(
+                level,
+                groupId + version.digest(),
+                "Dropped the version of {} from the history of group {}. {}",
+                version.storedAt(),
+                LogText.quoted(groupId),
+                limit));
+    }
+}
