@@ -89,7 +89,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         fleet = new Fleet(groups, interval, heap.groups(), System::nanoTime);
         fleetExchange = startFleetExchange();
         features = attach(groups, descriptions);
-        Optional<TopologyHistory> history = store.flatMap(TopologyDescriptionService::history);
+        Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
         GroupCatalog catalog = new GroupCatalog(
                 config.name(),
                 groups,

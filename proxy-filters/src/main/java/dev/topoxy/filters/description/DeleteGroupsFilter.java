@@ -34,7 +34,7 @@ final class DeleteGroupsFilter implements Filter<DeleteGroupsRequestData, Delete
                 // If the group is not found, another client may have deleted it without this proxy.
                 boolean deleted = error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND;
                 if (deleted && cluster.remembers(result.groupId())) {
-                    cluster.forget(result.groupId(), call);
+                    cluster.deleted(result.groupId(), call);
                 }
             }
             return response;

@@ -77,11 +77,10 @@ final class DescriptionUpdateFilter
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         return checks.check(push, call)
-                .thenCompose(topology -> cluster.pushRequests()
-                        .store(
-                                new MemberContext(call.context(), push.memberId(), topology),
-                                checks.member(push, call).flatMap(AcceptedMembers.Standing::instance),
-                                detachDescription(request)))
+                .thenCompose(topology -> cluster.store(
+                        new MemberContext(call.context(), push.memberId(), topology),
+                        checks.member(push, call).flatMap(AcceptedMembers.Standing::instance),
+                        detachDescription(request)))
                 .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
     }
 
@@ -118,8 +117,8 @@ final class DescriptionUpdateFilter
         } catch (InvalidRequestException e) {
             return CompletableFuture.completedFuture(reject(new PushHeader("", "", 0, () -> 0), e, call));
         }
-        ApiException tooLarge = Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
-                "The request of " + request.frameBytes() + " bytes is larger than the proxy accepts.");
+        ApiException tooLarge =
+                Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(request.problem(maxRequestBytes()));
         return checks.checkRequest(push, call)
                 .handle((allowed, failure) -> reject(push, failure == null ? tooLarge : failure, call));
     }

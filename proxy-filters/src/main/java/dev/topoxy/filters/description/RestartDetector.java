@@ -53,7 +53,7 @@ final class RestartDetector implements Filter<StreamsGroupHeartbeatRequestData, 
                     // When several members join at once, the first of them may have created the group after the broker
                     // was asked.
                     if (state == GroupState.NOT_FOUND && !cluster.groups().isNewSince(groupId, now)) {
-                        cluster.forget(groupId, call);
+                        cluster.disappeared(groupId, call);
                     } else if (state == GroupState.EMPTY) {
                         cluster.pushRequests().foundEmpty(groupId, now);
                     }

@@ -5,10 +5,14 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.plugin.PluginHistory;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.MemberCountFilter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -24,6 +28,7 @@ public final class TopologyDescriptionFilters implements Feature {
     private final TopologyListener listener;
     private final LongSupplier nanoTime;
     private final PushRequests pushRequests;
+    private final Optional<PluginHistory> ofPlugin;
 
     /**
      * Creates the filters for a store or plugin that is already running. The caller closes that.
@@ -45,6 +50,9 @@ public final class TopologyDescriptionFilters implements Feature {
         this.listener = listener;
         this.nanoTime = nanoTime;
         this.pushRequests = new PushRequests(service, groups, settings.refresh(), share, nanoTime);
+        this.ofPlugin = service.history().isPresent()
+                ? Optional.empty()
+                : Optional.of(new PluginHistory(service, groups, share, nanoTime));
     }
 
     /** Returns the feature that notices restarts and deleted groups. It must see a join before anything holds it back. */
@@ -95,12 +103,35 @@ public final class TopologyDescriptionFilters implements Feature {
         return groups.knows(groupId) || service.remembers(groupId);
     }
 
-    /** Forgets a group that the broker no longer has, and starts to delete its description. */
-    void forget(String groupId, Call call) {
+    /** Forgets a group that a client has deleted, and starts to delete its descriptions. */
+    void deleted(String groupId, Call call) {
+        forget(groupId, id -> service.deleteTopology(call.context(), id));
+    }
+
+    /** Forgets a group that the broker no longer has. Brokers remove empty groups by themselves, so its history stays. */
+    void disappeared(String groupId, Call call) {
+        forget(groupId, id -> service.retireTopology(call.context(), id));
+    }
+
+    private void forget(String groupId, Function<String, CompletableFuture<Void>> inService) {
         groups.forget(groupId);
         pushRequests.forget(groupId);
-        CompletableFuture<Void> unused = CompletableFuture.completedFuture(groupId)
-                .thenCompose(id -> service.deleteTopology(call.context(), id));
+        ofPlugin.ifPresent(history -> history.forget(groupId));
+        CompletableFuture<Void> unused =
+                CompletableFuture.completedFuture(groupId).thenCompose(inService);
+    }
+
+    /** Stores a description that a member has pushed. */
+    CompletableFuture<Void> store(
+            MemberContext context, Optional<Instance> instance, StreamsGroupTopologyDescription description) {
+        return pushRequests
+                .store(context, instance, description)
+                .thenRun(() -> ofPlugin.ifPresent(history -> history.stored(context.topology(), description)));
+    }
+
+    /** Returns the stored descriptions. A custom plugin only has the current one of each group. */
+    public TopologyHistory history() {
+        return service.history().orElseGet(ofPlugin::orElseThrow);
     }
 
     public TopologyDescriptionService service() {

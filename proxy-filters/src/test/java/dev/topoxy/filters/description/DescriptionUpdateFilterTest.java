@@ -285,7 +285,7 @@ class DescriptionUpdateFilterTest {
                         .<StreamsGroupTopologyDescriptionUpdateResponseData>sendOversized(push, 0, 10)
                         .join()
                         .errorMessage())
-                .contains("larger than the proxy accepts");
+                .contains("larger than the proxy accepts", "Raise -Xmx");
     }
 
     @Test

@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestFilters;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -314,13 +317,36 @@ class RestartDetectorTest {
         joinWithOlderClient("m2");
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(described(connection)).isEqualTo(NOT_STORED));
-        assertThat(filters.history().orElseThrow().groups()).isEmpty();
 
         group.members.add("m3");
         await().atMost(Duration.ofSeconds(30)).until(() -> pushRequested(group.heartbeat("m3")));
         push("m3", "of the new group");
         assertThat(described(connection)).isEqualTo("of the new group");
-        assertThat(versions()).hasSize(1);
+        assertThat(versions()).extracting(DescriptionVersion::memberId).containsExactly("m3", "m1");
+    }
+
+    @Test
+    void an_application_keeps_its_history_when_the_broker_has_removed_its_empty_group() {
+        deployAndChange();
+        group.delete();
+
+        start("m3");
+        push("m3", "after");
+
+        assertThat(described(connection)).isEqualTo("after");
+        assertThat(versions()).extracting(DescriptionVersion::memberId).containsExactly("m2", "m1");
+    }
+
+    @Test
+    void a_description_that_a_custom_plugin_has_accepted_counts_as_stored() {
+        use(PluginById.class.getName(), Map.of(), RefreshMode.ON_RESTART);
+        deployAndChange();
+
+        GroupSummary summary = filters.descriptions.history().summary("orders").orElseThrow();
+
+        assertThat(summary.digest())
+                .isEqualTo(DescriptionDigest.of(Objects.requireNonNull(PluginById.STORED.get(summary.id()))));
+        assertThat(summary.id()).isNotEqualTo(summary.baseId());
     }
 
     @Test

@@ -79,6 +79,11 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
 
     abstract CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId);
 
+    /** Like {@link #remove}, but keeps the history if there is one. */
+    CompletableFuture<Void> retire(AuthorizableRequestContext context, String groupId) {
+        return remove(context, groupId);
+    }
+
     @Override
     public final boolean requiresTopologyPush(
             AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
@@ -136,13 +141,22 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
 
     @Override
     public final CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
-        return delete(context, groupId, nanoTime.getAsLong());
+        return delete(context, groupId, nanoTime.getAsLong(), false);
     }
 
-    private CompletableFuture<Void> delete(AuthorizableRequestContext context, String groupId, long groupDeletedAt) {
-        Deletion deletion = new Deletion(groupDeletedAt, nanoTime.getAsLong());
+    @Override
+    public final CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        // If a client has deleted the group, its history must still go.
+        Deletion unfinished = deletions.get(groupId);
+        return delete(context, groupId, nanoTime.getAsLong(), unfinished == null || unfinished.keepsHistory);
+    }
+
+    private CompletableFuture<Void> delete(
+            AuthorizableRequestContext context, String groupId, long groupDeletedAt, boolean keepsHistory) {
+        Deletion deletion = new Deletion(groupDeletedAt, nanoTime.getAsLong(), keepsHistory);
         deletions.compute(groupId, last -> deletion);
-        return remove(context, groupId).whenComplete((done, failure) -> {
+        CompletableFuture<Void> deleting = keepsHistory ? retire(context, groupId) : remove(context, groupId);
+        return deleting.whenComplete((done, failure) -> {
             if (failure == null) {
                 forget(groupId, deletion);
             }
@@ -160,7 +174,7 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
             // Another proxy has replaced the description with that of the new group.
             forget(groupId, last);
         } else if (now - last.startedAt >= RETRY_NANOS) {
-            CompletableFuture<Void> unused = delete(context, groupId, last.groupDeletedAt);
+            CompletableFuture<Void> unused = delete(context, groupId, last.groupDeletedAt, last.keepsHistory);
         }
     }
 
@@ -185,14 +199,16 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
     private static final class Deletion {
         private final long groupDeletedAt;
         private final long startedAt;
+        private final boolean keepsHistory;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
         /** Whether a description of the new group is being stored, which a retry must not delete. */
         private volatile boolean replacing;
 
-        private Deletion(long groupDeletedAt, long startedAt) {
+        private Deletion(long groupDeletedAt, long startedAt, boolean keepsHistory) {
             this.groupDeletedAt = groupDeletedAt;
             this.startedAt = startedAt;
+            this.keepsHistory = keepsHistory;
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.plugin.PluginCallException.Reason;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,7 @@ final class PluginFailures {
         }
         boolean safeForClients = cause instanceof TopologyDescriptionTooLargeException
                 || cause instanceof StoreFullException
+                || cause instanceof DescriptionStoreException
                 || cause instanceof PluginCallException;
         String message = safeForClients ? cause.getMessage() : UNEXPECTED;
         ApiException failed = new StreamsTopologyDescriptionUpdateFailedException(message);
@@ -67,8 +69,8 @@ final class PluginFailures {
      * over many lines.
      */
     static String describe(Throwable failure) {
-        if (failure instanceof PluginCallException call && call.getMessage() != null) {
-            return call.getMessage();
+        if (failure instanceof PluginCallException || failure instanceof DescriptionStoreException) {
+            return String.valueOf(failure.getMessage());
         }
         StackTraceElement[] trace = failure.getStackTrace();
         return failure.getClass().getName()

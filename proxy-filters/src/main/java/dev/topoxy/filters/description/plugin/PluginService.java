@@ -58,6 +58,16 @@ final class PluginService extends AbstractDescriptionService {
                 () -> plugin.requiresTopologyPush(context, topology.groupId(), newestId(topology)));
     }
 
+    @Override
+    public Uuid descriptionId(TopologyVersion topology) {
+        try {
+            return Objects.requireNonNull(newestId(topology));
+        } catch (Throwable failure) {
+            log.debug("Plugin {} failed to return the id of a description", calls.pluginName(), failure);
+            return topology.id();
+        }
+    }
+
     private Uuid newestId(TopologyVersion topology) {
         if (plugin instanceof RefreshableTopologyPlugin refreshable) {
             return refreshable.newestId(topology.groupId(), topology.id());

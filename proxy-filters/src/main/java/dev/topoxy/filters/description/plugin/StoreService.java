@@ -113,6 +113,12 @@ final class StoreService extends AbstractDescriptionService {
     }
 
     @Override
+    CompletableFuture<Void> retire(AuthorizableRequestContext context, String groupId) {
+        tracker.forget(groupId);
+        return calls.call(PluginOperation.DELETE, context, groupId, () -> store.retire(groupId));
+    }
+
+    @Override
     public boolean remembers(String groupId) {
         return store.remembers(groupId) || tracker.tracks(groupId);
     }

@@ -6,6 +6,7 @@ import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
@@ -48,6 +49,11 @@ public interface TopologyDescriptionService extends AutoCloseable {
     CompletableFuture<Void> refreshTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description);
 
+    /** Returns the id under which a plugin has the newest description of a topology. */
+    default Uuid descriptionId(TopologyVersion topology) {
+        return topology.id();
+    }
+
     /** Returns the stored history of the groups, which only the built-in stores provide. */
     default Optional<TopologyHistory> history() {
         return Optional.empty();
@@ -84,6 +90,14 @@ public interface TopologyDescriptionService extends AutoCloseable {
 
     /** Deletes the description of a deleted group. The plugin may not know the group. */
     CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId);
+
+    /**
+     * Ends the description of a group that the broker no longer has, although no client was seen to delete it. Plugins
+     * delete it. The built-in stores keep it in the group's history.
+     */
+    default CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        return deleteTopology(context, groupId);
+    }
 
     /** Closes the plugin and fails all pending calls. */
     @Override

@@ -11,6 +11,8 @@ import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +121,65 @@ class StoreServiceTest {
                 return service.requiresTopologyPush(TestClient.ALICE, other, false);
             });
             assertThat(asks(service)).isFalse();
+        }
+    }
+
+    @Test
+    void no_member_is_asked_for_a_description_that_would_replace_a_newer_file(@TempDir Path directory)
+            throws IOException {
+        Map<String, String> config = Map.of("directory", directory.toString());
+        try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
+            push(service).join();
+        }
+        Files.writeString(fileIn(directory), "{\"format\":2}");
+
+        try (var service = service(new FileTopologyStore(HeapShare.unlimited()), config)) {
+            assertThat(asks(service)).isFalse();
+            assertThatThrownBy(push(service)::join).hasMessageContaining("newer version of Topoxy");
+            assertThat(asks(service)).isFalse();
+        }
+    }
+
+    @Test
+    void the_client_and_the_api_get_the_cause_of_a_failed_write(@TempDir Path directory) throws IOException {
+        try (var service =
+                service(new FileTopologyStore(HeapShare.unlimited()), Map.of("directory", directory.toString()))) {
+            push(service).join();
+            Files.createDirectories(Path.of(fileIn(directory) + ".tmp", "in the way"));
+
+            assertThatThrownBy(
+                            service.refreshTopology(TestClient.ALICE, VERSION, Descriptions.withProcessor("q"))::join)
+                    .cause()
+                    .hasMessageContaining("cannot write the group's file (DirectoryNotEmptyException)")
+                    .hasMessageContaining("free space")
+                    .hasMessageNotContaining(directory.toString());
+        }
+    }
+
+    private static Path fileIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".json"))
+                    .findAny()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void a_join_does_not_save_the_history_of_a_group_that_could_not_be_deleted(@TempDir Path directory)
+            throws IOException {
+        var store = new FileTopologyStore(HeapShare.unlimited());
+        try (var service = service(store, Map.of("directory", directory.toString()))) {
+            push(service).join();
+            Path file = fileIn(directory);
+            String stored = Files.readString(file);
+            Files.writeString(file, "{\"format\":2}");
+            assertThatThrownBy(service.deleteTopology(TestClient.ALICE, "g")::join)
+                    .hasMessageContaining("newer");
+            Files.writeString(file, stored);
+
+            service.retireTopology(TestClient.ALICE, "g").join();
+
+            assertThat(file).doesNotExist();
         }
     }
 }

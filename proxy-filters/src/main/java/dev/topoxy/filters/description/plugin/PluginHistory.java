@@ -1,0 +1,185 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.PackedJson;
+import dev.topoxy.filters.description.store.RejectedVersion;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+
+/**
+ * Shows what a custom plugin has stored as a history of one version. Plugins cannot list their content, so this only has
+ * groups whose topology the proxy knows. The time of a version is when this proxy first saw it, and its sender is
+ * unknown. Only {@link #document} calls the plugin. Thread-safe.
+ */
+public final class PluginHistory implements TopologyHistory {
+
+    private static final AuthorizableRequestContext ADMIN = new RequestContext(
+            "ADMIN",
+            SecurityProtocol.PLAINTEXT,
+            new KafkaPrincipal("Topoxy", "admin"),
+            InetAddress.getLoopbackAddress(),
+            ApiKeys.STREAMS_GROUP_DESCRIBE.id,
+            1,
+            "topoxy-admin",
+            0);
+
+    /** The time for which a missing description or a timeout is remembered, so that lists do not repeat the calls. */
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    private final TopologyDescriptionService service;
+    private final GroupRegistry registry;
+    private final LongSupplier nanoTime;
+    private final BoundedMap<String, GroupSummary> summaries;
+    private final BoundedMap<TopologyVersion, Boolean> missing;
+
+    private volatile long unresponsiveUntil;
+
+    /**
+     * Creates the view of a plugin.
+     *
+     * @param share the heap for the state of groups
+     * @param nanoTime a clock like {@link System#nanoTime}
+     */
+    public PluginHistory(
+            TopologyDescriptionService service, GroupRegistry registry, HeapShare share, LongSupplier nanoTime) {
+        this.service = service;
+        this.registry = registry;
+        this.nanoTime = nanoTime;
+        this.summaries = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
+        this.missing = new BoundedMap<>(share, RETRY, nanoTime);
+        this.unresponsiveUntil = nanoTime.getAsLong();
+    }
+
+    /** Records that the plugin has this description. */
+    public void stored(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        var unused = summarize(topology, description);
+    }
+
+    private GroupSummary summarize(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        String groupId = topology.groupId();
+        String digest = DescriptionDigest.of(description);
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        Instant firstSeen = summary(groupId)
+                .filter(known -> known.digest().equals(digest))
+                .map(GroupSummary::storedAt)
+                .orElse(now);
+        var summary =
+                new GroupSummary(groupId, now, service.descriptionId(topology), topology.id(), digest, firstSeen, 1);
+        summaries.put(groupId, summary);
+        return summary;
+    }
+
+    /** Forgets a group that has ended. */
+    public void forget(String groupId) {
+        summaries.remove(groupId);
+    }
+
+    private Optional<TopologyVersion> topology(String groupId) {
+        return registry.view(groupId).flatMap(GroupView::topology);
+    }
+
+    @Override
+    public Collection<String> groups() {
+        return summaries.keys().stream().filter(id -> summary(id).isPresent()).toList();
+    }
+
+    @Override
+    public Optional<GroupSummary> summary(String groupId) {
+        return topology(groupId)
+                .flatMap(topology -> Optional.ofNullable(summaries.use(groupId))
+                        .filter(known -> known.baseId().equals(topology.id())));
+    }
+
+    @Override
+    public boolean isOmitted(String groupId) {
+        return summary(groupId).isEmpty()
+                && !registry.isPushOutstanding(groupId)
+                && topology(groupId)
+                        .filter(topology -> missing.get(topology) == null)
+                        .isPresent();
+    }
+
+    @Override
+    public boolean remembers(String groupId) {
+        return service.remembers(groupId);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return true;
+    }
+
+    @Override
+    public Optional<GroupDocument> document(String groupId) {
+        return topology(groupId).flatMap(topology -> {
+            Optional<StreamsGroupTopologyDescription> description = load(topology);
+            if (description.isEmpty()) {
+                forget(groupId);
+                missing.put(topology, true);
+            }
+            return description.map(found -> document(topology, found));
+        });
+    }
+
+    private GroupDocument document(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        GroupSummary summary = summarize(topology, description);
+        var version = new DescriptionVersion(
+                summary.id(),
+                summary.baseId(),
+                topology.epoch(),
+                summary.storedAt(),
+                "",
+                "",
+                "",
+                summary.digest(),
+                PackedJson.of(description));
+        return new GroupDocument(summary.groupId(), summary.lastSeen(), List.of(version));
+    }
+
+    private Optional<StreamsGroupTopologyDescription> load(TopologyVersion topology) {
+        if (nanoTime.getAsLong() - unresponsiveUntil < 0) {
+            throw failed();
+        }
+        try {
+            return service.getTopology(ADMIN, topology).join();
+        } catch (CompletionException e) {
+            if (PluginFailures.cause(e) instanceof PluginCallException call
+                    && call.reason() == PluginCallException.Reason.TIMED_OUT) {
+                unresponsiveUntil = nanoTime.getAsLong() + RETRY.toNanos();
+            }
+            throw failed();
+        }
+    }
+
+    /** The plugin's own message is only in the log, because it may contain secrets. */
+    private static CompletionException failed() {
+        return new CompletionException(new DescriptionStoreException(
+                "The topology description plugin has failed or is not responding. See the proxy log."));
+    }
+
+    @Override
+    public void addRejected(String groupId, RejectedVersion version) {}
+}
