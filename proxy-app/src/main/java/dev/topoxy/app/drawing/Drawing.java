@@ -1,5 +1,6 @@
 package dev.topoxy.app.drawing;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.filters.application.NotAvailableException;
@@ -8,8 +9,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A diagram that has been laid out for the web page, as the API returns it. Labels are shortened names that contain only
- * printable text.
+ * A diagram that has been laid out for the web page and for images, as the API returns it. Labels are shortened names
+ * that contain only printable text.
  */
 public record Drawing(int width, int height, List<Frame> frames, List<Shape> shapes, List<Edge> edges) {
 
@@ -50,6 +51,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
      * @param frame id of the frame that contains the shape
      * @param name complete name; null for steps
      * @param role role of a topic
+     * @param note text below the name in images, where the page shows live numbers; may be empty
      */
     public record Shape(
             String id,
@@ -58,6 +60,7 @@ public record Drawing(int width, int height, List<Frame> frames, List<Shape> sha
             @Nullable String name,
             @Nullable String label,
             @Nullable Role role,
+            @JsonIgnore String note,
             @Nullable List<Step> steps,
             @Nullable Mark change,
             @JsonUnwrapped Area area) {}

@@ -117,6 +117,7 @@ final class DrawingBuilder {
                 steps ? null : element.first().name(),
                 steps ? null : element.label(),
                 role(element),
+                element.first().note(),
                 steps ? steps(element) : null,
                 steps ? null : element.first().mark().orNull(),
                 placement.area(element));

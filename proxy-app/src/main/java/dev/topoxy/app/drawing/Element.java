@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class Element {
 
-    private static final int ROW_HEIGHT = 22;
+    static final int ROW_HEIGHT = 22;
     private static final int ROWS_PADDING = 4;
     private static final int STORE_HEIGHT = 46;
     private static final int TWO_LINE_STORE_HEIGHT = 59;

@@ -1,5 +1,8 @@
 package dev.topoxy.app.drawing;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /** Prepares names for display. */
 final class Label {
 
@@ -18,6 +21,33 @@ final class Label {
         }
         int head = plain.offsetByCodePoints(0, MAX_CHARS - TAIL_CHARS - 1);
         return plain.substring(0, head) + "…" + plain.substring(plain.offsetByCodePoints(plain.length(), -TAIL_CHARS));
+    }
+
+    /** Cuts off the end of a label that is wider than {@code width}. */
+    static String fit(String label, int width) {
+        return width(label) <= width ? label : label.substring(0, fitting(label, width - width("…"))) + "…";
+    }
+
+    /** Breaks a label that is wider than {@code width} into two lines, if possible after a separator. */
+    static List<String> wrap(String label, int width) {
+        if (width(label) <= width) {
+            return List.of(label);
+        }
+        int longest = fitting(label, width);
+        int end = IntStream.iterate(longest, at -> at > 0 && width(label.substring(at)) <= width, at -> at - 1)
+                .filter(at -> "-._ ".indexOf(label.charAt(at - 1)) >= 0)
+                .findFirst()
+                .orElse(longest);
+        return List.of(label.substring(0, end), label.substring(end));
+    }
+
+    /** Returns the length of the longest beginning of a label that fits into a width. */
+    private static int fitting(String label, int width) {
+        int end = label.length();
+        while (end > 0 && width(label.substring(0, end)) > width) {
+            end = label.offsetByCodePoints(end, -1);
+        }
+        return end;
     }
 
     /** Estimates the width of a string in the page's font, 13 px and semi-bold. Errs on the high side. */

@@ -1,4 +1,4 @@
-/** Diagrams of topologies: their content, their layout for the web page, and output as DOT and Mermaid. */
+/** Diagrams of topologies: their content, their layout, and output as SVG, DOT and Mermaid. */
 @NullMarked
 package dev.topoxy.app.drawing;
 

@@ -266,7 +266,7 @@ class DrawingTest {
     }
 
     @Test
-    void hostile_names_stay_within_their_quotes_in_dot_and_mermaid() {
+    void hostile_names_stay_text_in_all_formats() throws Exception {
         StringWriter graph = new StringWriter();
         Dot.write(hostile(), HOSTILE, new PrintWriter(graph));
         String dot = graph.toString();
@@ -277,5 +277,10 @@ class DrawingTest {
         StringWriter flowchart = new StringWriter();
         Mermaid.write(hostile(), new PrintWriter(flowchart));
         assertThat(flowchart.toString()).doesNotContain("<", "&", "`", "{").contains("#60;img");
+        SvgImage image = SvgImage.of(draw(hostile()), HOSTILE + "\uffff\udc00");
+        String shown = HOSTILE.replaceAll("[\u0000\u0007\u202e\ud800]", "\ufffd");
+        assertThat(image.source()).matches("[ -~\n]*");
+        assertThat(image.texts("//title")).contains(shown + "\ufffd\ufffd", shown);
+        assertThat(image.texts("//img")).isEmpty();
     }
 }
