@@ -55,14 +55,14 @@ class AdminMemoryIT {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(
                 directory.resolve("topoxy.yaml"), """
-                admin: {listen: "%s"}
-                clusters:
-                  - bootstrap.servers: 127.0.0.1:%d
-                    listen: %s
-                    topology.description:
-                      group.streams.topology.description.class: file
-                      plugin.config: {directory: "%s"}
-                """.formatted(admin, broker.getLocalPort(), listen, stored));
+                    admin: {listen: "%s"}
+                    clusters:
+                      - bootstrap.servers: 127.0.0.1:%d
+                        listen: %s
+                        topology.description:
+                          group.streams.topology.description.class: file
+                          plugin.config: {directory: "%s"}
+                    """.formatted(admin, broker.getLocalPort(), listen, stored));
         proxy = ProxyProcess.withSmallHeap(config, listen, directory.resolve("proxy.log"));
     }
 
@@ -125,6 +125,8 @@ class AdminMemoryIT {
                     "/drawing",
                     "/topology.dot",
                     "/topology.mmd",
+                    "/topology.svg",
+                    "/diff.svg",
                     "/diff",
                     "/diff.txt",
                     "/drawing/diff")) {

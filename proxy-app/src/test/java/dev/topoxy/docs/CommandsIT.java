@@ -80,14 +80,14 @@ class CommandsIT {
         installKafkaTool("kafka-features.sh", "org.apache.kafka.tools.FeatureCommand");
         installKafkaTool("kafka-streams-groups.sh", KafkaTools.STREAMS_GROUPS);
         shell.run("""
-                chmod +x bin/*
-                mkdir orders tls
-                cp -Rp "$DISTRIBUTION" topoxy
-                ln -s ../topoxy/bin/topoxy bin
-                cp -r "$ROOT/examples" .
-                openssl x509 -in "$KEY" | tee ca.pem > tls/tls.crt
-                openssl pkey -in "$KEY" | tee old.key > tls/tls.key
-                """);
+            chmod +x bin/*
+            mkdir orders tls
+            cp -Rp "$DISTRIBUTION" topoxy
+            ln -s ../topoxy/bin/topoxy bin
+            cp -r "$ROOT/examples" .
+            openssl x509 -in "$KEY" | tee ca.pem > tls/tls.crt
+            openssl pkey -in "$KEY" | tee old.key > tls/tls.key
+            """);
 
         shell.replace("proxy-app/target", "\"$ROOT\"/proxy-app/target");
         shell.replace("/etc/topoxy", home.toString());
@@ -183,6 +183,7 @@ class CommandsIT {
             }
         }
         assertThat(shell.run("cat orders.mmd")).startsWith("flowchart");
+        assertThat(shell.run("cat orders/topology.svg")).startsWith("<svg");
         assertThat(shell.run("cat orders/topology.md")).startsWith("```mermaid\nflowchart");
     }
 

@@ -106,10 +106,12 @@ public final class Admin implements AutoCloseable {
     static List<Route> apiRoutes(Clusters clusters, Drawings drawings, Heap heap) {
         List<Route> routes = new ArrayList<>(LogApi.routes());
         routes.addAll(new ApplicationApi(clusters, heap::shortages).routes());
-        routes.addAll(new GroupApi(clusters, drawings, heap::shortages).routes());
+        routes.addAll(
+                new GroupApi(clusters, drawings, heap::shortages, heap.admin().capacity() / 4).routes());
         routes.addAll(new DiffApi(clusters, drawings).routes());
         routes.addAll(new LineageApi(clusters, drawings, heap.admin().capacity() / 4).routes());
         routes.add(new SearchApi(clusters).route());
+        routes.addAll(DeprecatedRoutes.of(routes));
         return routes;
     }
 

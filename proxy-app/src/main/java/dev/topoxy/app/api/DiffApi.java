@@ -60,6 +60,11 @@ record DiffApi(Clusters clusters, Drawings drawings) {
             return tagged(AdminResponse.json(() -> drawings.of(diagram(), applicationId)));
         }
 
+        AdminResponse svg(Drawings drawings) {
+            return tagged(
+                    drawings.svg(this::diagram, applicationId, "Differences in the topology of " + applicationId));
+        }
+
         private Diagram diagram() {
             StreamsGroupTopologyDescription before = cluster.description(from, COPIES);
             StreamsGroupTopologyDescription after = cluster.description(to, COPIES);
@@ -79,13 +84,19 @@ record DiffApi(Clusters clusters, Drawings drawings) {
                         Clusters.GROUP + "/diff.txt",
                         request -> versions(request).text()),
                 Route.heavy(
+                        Clusters.GROUP + "/diff.svg",
+                        request -> versions(request).svg(drawings)),
+                Route.heavy(
                         Clusters.GROUP + "/drawing/diff",
                         request -> versions(request).drawing(drawings)),
                 Route.heavy(
                         Clusters.CLUSTER + "/diff", request -> groups(request).json()),
                 Route.heavy(
                         Clusters.CLUSTER + "/diff.txt",
-                        request -> groups(request).text()));
+                        request -> groups(request).text()),
+                Route.heavy(
+                        Clusters.CLUSTER + "/diff.svg",
+                        request -> groups(request).svg(drawings)));
     }
 
     /** Returns the requested versions of a group. The defaults are the newest description and the previous one. */

@@ -4,16 +4,23 @@ import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Dot;
 import dev.topoxy.app.drawing.Drawing;
 import dev.topoxy.app.drawing.Mermaid;
+import dev.topoxy.app.drawing.Svg;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import java.util.Map;
 import java.util.function.Supplier;
 
-/** Converts diagrams to text, or lays them out for the web page and caches the results. Thread-safe. */
+/** Converts diagrams to text, or lays them out for the web page and for images. Caches layouts. Thread-safe. */
 final class Drawings {
 
     /** Measured heap for each of ELK's nodes, with its ports and edges. */
     private static final int BYTES_PER_NODE = 3_500;
+
+    /** An image contains its style sheet, which the policy of the web page forbids. */
+    private static final Map<String, String> IMAGE_POLICY = Map.of(
+            "Content-Security-Policy",
+            "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox");
 
     private final BoundedMap<String, Drawing> cache;
     private final int maxNodes;
@@ -33,6 +40,12 @@ final class Drawings {
             cache.put(key, drawing);
         }
         return drawing;
+    }
+
+    /** Returns the drawing of a diagram as an image. Only for heavy routes, because it may compute a layout. */
+    AdminResponse svg(Supplier<Diagram> diagram, String applicationId, String title) {
+        return AdminResponse.text("image/svg+xml", out -> Svg.write(of(diagram.get(), applicationId), title, out))
+                .headers(IMAGE_POLICY);
     }
 
     static AdminResponse dot(Supplier<Diagram> diagram, String title) {

@@ -10,6 +10,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Records;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.DescriptionState;
 import dev.topoxy.filters.application.Group;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -28,8 +30,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * API endpoints for clusters, their groups, and the descriptions of each group.
  *
  * @param shortages returns the bounds on memory that have been reached
+ * @param maxListBytes limit for the heap size of the names of topics and stores in a list of groups
  */
-record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> shortages) {
+record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> shortages, long maxListBytes) {
 
     private static final String GROUP = Clusters.GROUP;
     private static final int MAX_PER_PAGE = 1_000;
@@ -39,17 +42,18 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
                 Route.get(Clusters.PATH, request -> AdminResponse.json(clusterList())),
                 Route.get(Clusters.CLUSTER + "/groups", request -> AdminResponse.json(groups(request))),
                 Route.get(
-                        GROUP,
-                        request -> AdminResponse.json(GroupState.of(clusters.groups(request), group(request), true))),
+                        GROUP, request -> AdminResponse.json(GroupState.of(clusters.groups(request), group(request)))),
                 Route.get(
                         GROUP + "/history", request -> AdminResponse.json(GroupHistory.of(clusters.document(request)))),
                 Route.heavy(GROUP + "/topology", request -> topology(request, GroupApi::json)),
                 Route.heavy(GROUP + "/topology.txt", request -> topology(request, GroupApi::text)),
+                Route.heavy(GROUP + "/topology.svg", request -> topology(request, this::svg)),
                 Route.heavy(
                         GROUP + "/topology.dot",
                         request -> topology(request, each -> Drawings.dot(each::diagram, each.group))),
                 Route.heavy(
                         GROUP + "/topology.mmd", request -> topology(request, each -> Drawings.mermaid(each::diagram))),
+                Route.heavy(GROUP + "/partial-topology.svg", this::partialSvg),
                 Route.get(
                         GROUP + "/partial-topology.dot",
                         request -> Drawings.dot(() -> partial(request), request.argument("group") + " (partial)")),
@@ -78,11 +82,13 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
                         state.isEmpty() || cluster.lookUp(id).map(Group::state).equals(state))
                 .filter(id -> summaries.matches(id, search))
                 .toList();
+        AtomicLong room = new AtomicLong(maxListBytes);
         List<GroupState> page = found.stream()
                 .skip(offset)
                 .limit(limit)
                 .flatMap(id -> cluster.lookUp(id).stream())
-                .map(group -> GroupState.of(cluster, group, false))
+                .map(group -> GroupState.of(cluster, group))
+                .map(group -> fit(group, room))
                 .toList();
         return new GroupList(found.size(), offset, summaries.skipped(), page, shortages.get());
     }
@@ -92,6 +98,17 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
                 .filter(state -> Records.word(state).equals(word))
                 .findFirst()
                 .orElseThrow(() -> HttpException.badRequest("There is no such state. See /api/v1/openapi.json."));
+    }
+
+    /** Omits the names of a group if they do not fit, so that a large topology cannot make a list fail. */
+    private static GroupState fit(GroupState group, AtomicLong room) {
+        long bytes =
+                HeapSize.of(group.description()) + HeapSize.of(group.partialTopology()) + HeapSize.of(group.outline());
+        if (bytes > room.get()) {
+            return group.withoutNames();
+        }
+        room.addAndGet(-bytes);
+        return group;
     }
 
     private Group group(AdminRequest request) {
@@ -126,6 +143,15 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
 
     private static AdminResponse text(Requested topology) {
         return AdminResponse.text(AdminResponse.TEXT, out -> DescribeText.write(topology.description(), out));
+    }
+
+    private AdminResponse svg(Requested topology) {
+        return drawings.svg(topology::diagram, topology.group, "Topology of " + topology.group);
+    }
+
+    private AdminResponse partialSvg(AdminRequest request) {
+        String id = request.argument("group");
+        return drawings.svg(() -> partial(request), id, "Partial topology of " + id);
     }
 
     /** A drawing of only topics and subtopologies, and the reason why nothing more is known. */

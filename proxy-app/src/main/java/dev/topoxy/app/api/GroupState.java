@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group and the state of its description. Lists omit the names in the description, and the last two components.
+ * A group and the state of its description.
  *
- * @param problem reason why a stored description cannot be read
+ * @param problem reason why a stored description cannot be read, or why names are omitted
+ * @param outline deprecated name of {@code partialTopology}
  */
 public record GroupState(
         String group,
@@ -27,7 +28,8 @@ public record GroupState(
         @Nullable Description description,
         @Nullable String problem,
         @Nullable String topologyChanges,
-        @Nullable PartialTopology partialTopology) {
+        @Nullable PartialTopology partialTopology,
+        @Nullable PartialTopology outline) {
 
     record Description(
             int bytes,
@@ -40,27 +42,29 @@ public record GroupState(
             @Nullable List<String> internalTopics,
             @Nullable List<String> stores) {
 
-        static Description of(TopologySummary summary, boolean details) {
+        static Description of(TopologySummary summary) {
             return new Description(
                     summary.bytes(),
                     summary.storedAt(),
                     summary.versions(),
                     summary.subtopologies(),
                     summary.nodes(),
-                    details ? summary.reads() : null,
-                    details ? summary.writes() : null,
-                    details ? summary.internal() : null,
-                    details ? summary.stores() : null);
+                    summary.reads(),
+                    summary.writes(),
+                    summary.internal(),
+                    summary.stores());
+        }
+
+        Description withoutNames() {
+            return new Description(bytes, storedAt, versions, subtopologies, nodes, null, null, null, null);
         }
     }
 
-    static GroupState of(GroupCatalog cluster, Group group, boolean details) {
+    static GroupState of(GroupCatalog cluster, Group group) {
         Description description = null;
         String problem = null;
         try {
-            description = cluster.topology(group.id())
-                    .map(summary -> Description.of(summary, details))
-                    .orElse(null);
+            description = cluster.topology(group.id()).map(Description::of).orElse(null);
         } catch (NotAvailableException e) {
             problem = e.getMessage();
         }
@@ -75,7 +79,29 @@ public record GroupState(
                 group.members(),
                 description,
                 problem,
-                details ? Records.word(cluster.allowedChanges(group.id())).replace('_', '-') : null,
-                details ? group.partialTopology().orElse(null) : null);
+                Records.word(cluster.allowedChanges(group.id())).replace('_', '-'),
+                group.partialTopology().orElse(null),
+                group.partialTopology().orElse(null));
+    }
+
+    /** Returns this group without the names of its topics and stores, for a list that has no room for them. */
+    GroupState withoutNames() {
+        if (description == null && partialTopology == null) {
+            return this;
+        }
+        return new GroupState(
+                group,
+                state,
+                reason,
+                topologyDescriptionId,
+                topologyEpoch,
+                firstSeen,
+                lastSeen,
+                members,
+                description == null ? null : description.withoutNames(),
+                "The list has no room for its topics and stores. Request the group, lower limit, or raise -Xmx.",
+                topologyChanges,
+                null,
+                null);
     }
 }

@@ -40,6 +40,7 @@ record LineageApi(Clusters clusters, Drawings drawings, long maxBytes) {
                 Route.get(Clusters.CLUSTER + "/topics/{topic}", request -> AdminResponse.json(topic(request))),
                 Route.get(Clusters.CLUSTER + "/stores/{store}", request -> AdminResponse.json(store(request))),
                 Route.heavy(LINEAGE, request -> AdminResponse.json(lineage(request))),
+                Route.heavy(LINEAGE + ".svg", request -> drawings.svg(() -> diagram(request), "", "Lineage")),
                 Route.heavy(LINEAGE + ".dot", request -> Drawings.dot(() -> diagram(request), "Lineage")),
                 Route.heavy(LINEAGE + ".mmd", request -> Drawings.mermaid(() -> diagram(request))),
                 Route.heavy(LINEAGE + "/drawing", request -> AdminResponse.json(drawings.of(diagram(request), ""))));

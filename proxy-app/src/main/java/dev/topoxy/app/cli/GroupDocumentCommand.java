@@ -33,7 +33,7 @@ final class GroupDocumentCommand extends Command {
                 "describe",
                 "Print the topology of a group.",
                 "topology",
-                List.of("text", "mermaid", "dot", "json"),
+                List.of("text", "mermaid", "dot", "svg", "json"),
                 CommandArguments.value("version", "ID", "A topologyDescriptionId. Default: the latest"));
     }
 
@@ -42,7 +42,7 @@ final class GroupDocumentCommand extends Command {
                 "diff",
                 "Print the changes between two topologies of a group, and their consequences.",
                 "diff",
-                List.of("text", "json"),
+                List.of("text", "svg", "json"),
                 CommandArguments.value("from", "ID", "The older topology. Default: the one before --to"),
                 CommandArguments.value("to", "ID", "The newer topology. Default: the latest"));
     }
@@ -65,9 +65,9 @@ final class GroupDocumentCommand extends Command {
     @Override
     String notes() {
         return AdminClient.TOKEN_NOTE + """
-                Example: topoxy %s --group orders --format json
-                Exit codes: 0 success, 1 no such group or no connection, 2 invalid options.
-                """.formatted(name());
+            Example: topoxy %s --group orders --format json
+            Exit codes: 0 success, 1 no such group or no connection, 2 invalid options.
+            """.formatted(name());
     }
 
     @Override
@@ -76,6 +76,7 @@ final class GroupDocumentCommand extends Command {
             case "text" -> ".txt";
             case "mermaid" -> ".mmd";
             case "dot" -> ".dot";
+            case "svg" -> ".svg";
             default -> "";
         };
         if (!options.hasOption(GROUP)) {

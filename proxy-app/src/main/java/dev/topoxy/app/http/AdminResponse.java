@@ -51,6 +51,11 @@ public record AdminResponse(
         return new AdminResponse(status, type, body, tagged, Optional.of(known), headers);
     }
 
+    /** Returns the same response with other additional headers. */
+    public AdminResponse headers(Map<String, String> others) {
+        return new AdminResponse(status, type, body, tagged, version, others);
+    }
+
     public static AdminResponse json(Record value) {
         return json(() -> value);
     }

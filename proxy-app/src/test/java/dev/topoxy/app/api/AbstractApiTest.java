@@ -26,6 +26,7 @@ import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.Topologies;
+import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +119,17 @@ abstract class AbstractApiTest {
                 new Uuid(1, 1),
                 Described.pushed(
                         Topologies.orders(Topologies.Topics.withPrefix("p-")).describe()));
+    }
+
+    /** Lets a client that cannot push descriptions join a group. */
+    void joinWithoutDescription(String group, String topic) {
+        registry.learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
+        registry.learnPartialTopology(
+                group,
+                new StreamsGroupHeartbeatRequestData.Topology()
+                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                .setSubtopologyId("0")
+                                .setSourceTopics(List.of(topic)))));
     }
 
     HttpResponse<String> get(String path) throws Exception {

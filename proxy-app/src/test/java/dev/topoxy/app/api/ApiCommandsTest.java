@@ -38,6 +38,12 @@ class ApiCommandsTest extends AbstractApiTest {
         assertThat(run("describe", "--group", "\u001b[31mred")).doesNotContain("\u001b");
         assertThat(run("describe", "--group", "g", "--format", "mermaid")).startsWith("flowchart TB");
         assertThat(run("diff", "--group", "g")).contains("LOSS: ");
+        assertThat(run("describe", "--group", "g", "--format", "svg", "--version", "1"))
+                .isEqualTo(get(groupPath("g") + "/topology.svg?version=1").body())
+                .startsWith("<svg");
+        assertThat(run("diff", "--group", "g", "--format", "svg"))
+                .isEqualTo(get(groupPath("g") + "/diff.svg").body())
+                .startsWith("<svg");
         assertThatThrownBy(() -> run("describe", "--group", "unknown"))
                 .hasMessageStartingWith("No topology of this group is known.");
     }

@@ -1,6 +1,7 @@
 package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
@@ -69,6 +69,35 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_list_shows_the_topics_of_each_group() throws Exception {
+        pushOrders();
+        joinWithoutDescription("old", "in");
+        assertThat(json("/api/v1/clusters/main/groups").get("groups"))
+                .extracting(
+                        group -> group.at("/description/reads/0").asText(),
+                        group -> group.at("/partialTopology/subtopologies/0/sourceTopics/0")
+                                .asText())
+                .containsExactly(tuple("", "in"), tuple("p-orders", ""));
+    }
+
+    @Test
+    void a_list_omits_the_names_that_it_has_no_room_for() throws Exception {
+        String name = "x".repeat(30_000);
+        for (int i = 0; i < 60; i++) {
+            push("large-" + i, new Uuid(1, i), Described.small(name + "in", "p", name, name + "out"));
+        }
+        pushOrders();
+
+        JsonNode groups = json("/api/v1/clusters/main/groups").get("groups");
+
+        assertThat(groups.at("/0/description/stores/0").textValue()).isEqualTo(name);
+        assertThat(groups.at("/59/description").has("stores")).isFalse();
+        assertThat(groups.at("/59/description/nodes").intValue()).isEqualTo(3);
+        assertThat(groups.at("/59/problem").textValue()).contains("no room", "lower limit");
+        assertThat(texts(groups.at("/60/description/reads"))).contains("p-orders");
+    }
+
+    @Test
     void a_group_has_the_current_setting_for_topology_changes() throws Exception {
         pushOrders();
         assertThat(json(groupPath("orders")).get("topologyChanges").textValue()).isEqualTo("reject");
@@ -110,13 +139,7 @@ class GroupApiTest extends AbstractApiTest {
 
     @Test
     void an_older_client_is_shown_with_its_partial_topology() throws Exception {
-        registry.learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
-        registry.learnPartialTopology(
-                "old",
-                new StreamsGroupHeartbeatRequestData.Topology()
-                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
-                                .setSubtopologyId("0")
-                                .setSourceTopics(List.of("in")))));
+        joinWithoutDescription("old", "in");
         assertThat(json(groupPath("old")).get("state").textValue()).isEqualTo("partial");
         JsonNode drawing = json(groupPath("old") + "/drawing");
         assertThat(drawing.get("partial").booleanValue()).isTrue();
@@ -126,6 +149,24 @@ class GroupApiTest extends AbstractApiTest {
                 .containsExactly("old");
         assertThat(json("/api/v1/clusters/main/lineage").get("applications").toString())
                 .isEqualTo("[{\"group\":\"old\",\"reads\":[\"in\"]}]");
+    }
+
+    @Test
+    void a_partial_topology_is_also_served_as_an_outline() throws Exception {
+        joinWithoutDescription("old", "in");
+        pushOrders();
+        for (String format : List.of(".svg", ".dot", ".mmd")) {
+            HttpResponse<String> outline = get(groupPath("old") + "/outline" + format);
+            assertThat(outline.statusCode()).as(format).isEqualTo(200);
+            assertThat(outline.body())
+                    .isEqualTo(
+                            get(groupPath("old") + "/partial-topology" + format).body());
+            assertThat(get(groupPath("orders") + "/outline" + format).statusCode())
+                    .isEqualTo(404);
+        }
+        JsonNode group = json(groupPath("old"));
+        assertThat(group.required("outline")).isEqualTo(group.get("partialTopology"));
+        assertThat(json("/api/v1/clusters/main/groups").at("/groups/0/outline")).isEqualTo(group.get("outline"));
     }
 
     @Test
@@ -222,9 +263,11 @@ class GroupApiTest extends AbstractApiTest {
                 "/topology.txt",
                 "/topology.dot",
                 "/topology.mmd",
+                "/topology.svg",
                 "/drawing",
                 "/diff",
                 "/diff.txt",
+                "/diff.svg",
                 "/drawing/diff")) {
             String body = get(groupPath("g") + form).body();
             assertThat(body).as(form).doesNotContainPattern("[\\x00-\\x09\\x0b-\\x1f\\x7f-\\x9f\u202e\u2028]");
@@ -266,7 +309,7 @@ class GroupApiTest extends AbstractApiTest {
     private void assertTemporarilyUnavailable(TopologyHistory history, String reason) throws Exception {
         server.ifPresent(AdminServer::close);
         serve(history);
-        for (String form : List.of("/history", "/topology", "/drawing", "/diff")) {
+        for (String form : List.of("/history", "/topology", "/topology.svg", "/drawing", "/diff", "/diff.svg")) {
             HttpResponse<String> response = get(groupPath("g") + form);
             assertThat(response.statusCode()).as(form).isEqualTo(503);
             assertThat(response.headers().firstValue("Retry-After")).as(form).isPresent();
@@ -349,9 +392,11 @@ class GroupApiTest extends AbstractApiTest {
             nodes.add(new Processor("node-" + i, Set.of(), Set.of("node-" + (2 * i + 1), "node-" + (2 * i + 2))));
         }
         push("g", new Uuid(1, 1), new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
-        HttpResponse<String> drawing = get(groupPath("g") + "/drawing");
-        assertThat(drawing.statusCode()).isEqualTo(503);
-        assertThat(drawing.body()).contains("Raise -Xmx");
+        for (String form : List.of("/drawing", "/topology.svg")) {
+            HttpResponse<String> drawing = get(groupPath("g") + form);
+            assertThat(drawing.statusCode()).as(form).isEqualTo(503);
+            assertThat(drawing.body()).contains("Raise -Xmx");
+        }
         assertThat(get(groupPath("g") + "/topology.txt").body()).contains("node-3999");
         assertThat(get(groupPath("g") + "/topology").statusCode()).isEqualTo(200);
     }

@@ -25,7 +25,8 @@ class CompletionTest {
         assertThat(inBash("topoxy", "de")).containsExactly("describe");
         assertThat(inBash("topoxy", "describe", "--gr")).containsExactly("--group");
         assertThat(inBash("topoxy", "describe", "--group", "g", "--format", ""))
-                .containsExactly("text", "mermaid", "dot", "json");
+                .containsExactly("text", "mermaid", "dot", "svg", "json");
+        assertThat(inBash("topoxy", "diff", "--format", "")).containsExactly("text", "svg", "json");
         assertThat(inBash("topoxy", "groups", "--format", "")).containsExactly("text", "json");
         assertThat(inBash("topoxy", "health", "--probe", "")).containsExactly("ready", "live", "startup");
         assertThat(inBash("topoxy", "run", "--admin-l")).containsExactly("--admin-listen");
@@ -85,19 +86,19 @@ class CompletionTest {
         Files.writeString(directory.resolve("completion.zsh"), Completion.ZSH.script());
         String quoted = Stream.of(lines).map(line -> "'" + line + "'").collect(Collectors.joining(" "));
         return run("zsh", """
-                zmodload zsh/zpty
-                zpty inner zsh -f -i
-                zpty -w inner 'PS1="" RPS1=""; stty -echo; cd "%s"; autoload -U compinit && compinit -u -D
-                show() { print -r -- "<$BUFFER>"; BUFFER= }; zle -N show; bindkey "^X" show; unsetopt beep
-                source completion.zsh; echo re""ady'
-                zpty -r inner seen '*ready*'
-                for line in %s; do
-                    zpty -w -n inner "$line"$'\\t\\x18'
-                    zpty -r inner seen '*<*>*'
-                    print -r -- "$seen" | sed -n 's/.*<\\(.*\\)>.*/\\1/p'
-                done
-                zpty -d inner
-                """.formatted(directory, quoted)).lines().toList();
+            zmodload zsh/zpty
+            zpty inner zsh -f -i
+            zpty -w inner 'PS1="" RPS1=""; stty -echo; cd "%s"; autoload -U compinit && compinit -u -D
+            show() { print -r -- "<$BUFFER>"; BUFFER= }; zle -N show; bindkey "^X" show; unsetopt beep
+            source completion.zsh; echo re""ady'
+            zpty -r inner seen '*ready*'
+            for line in %s; do
+                zpty -w -n inner "$line"$'\\t\\x18'
+                zpty -r inner seen '*<*>*'
+                print -r -- "$seen" | sed -n 's/.*<\\(.*\\)>.*/\\1/p'
+            done
+            zpty -d inner
+            """.formatted(directory, quoted)).lines().toList();
     }
 
     private String run(String shell, String script) throws IOException, InterruptedException {

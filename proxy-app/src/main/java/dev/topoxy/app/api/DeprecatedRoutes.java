@@ -1,0 +1,25 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.http.Route;
+import java.util.List;
+
+/** The deprecated routes {@code outline.*}. An outline is the former name of a partial topology. */
+final class DeprecatedRoutes {
+
+    private DeprecatedRoutes() {}
+
+    /** Returns the routes for partial topologies under their former paths. */
+    static List<Route> of(List<Route> routes) {
+        return routes.stream()
+                .filter(route -> route.pattern().stream().anyMatch(part -> part.startsWith("partial-topology.")))
+                .map(DeprecatedRoutes::renamed)
+                .toList();
+    }
+
+    private static Route renamed(Route route) {
+        List<String> pattern = route.pattern().stream()
+                .map(part -> part.replace("partial-topology.", "outline."))
+                .toList();
+        return new Route(route.method(), pattern, route.access(), route.work(), route.endpoint());
+    }
+}
