@@ -155,7 +155,8 @@ admin:
   existingSecret: ""
   # Key of the token in the Secret.
   key: token
-  # What is served without a token: `health` or `metrics` (includes health).
+  # What is served without a token: `health` or `metrics` (includes health). `nothing` is deprecated: probes have no
+  # token, so they then only check that a port is open.
   open: metrics
   tls:
     # Secret with `tls.crt` and `tls.key` (PKCS8) for this port. If empty, the port uses plain HTTP, and tokens are sent

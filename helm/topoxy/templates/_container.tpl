@@ -99,14 +99,19 @@ runAsGroup: 65532
 {{- end }}
 {{- end }}
 
-{{/* A probe of the admin port. */}}
+{{/* A probe of the admin port. If health checks need the token, it only connects, to "tcpPort" if that is given. */}}
 {{- define "topoxy.probe" -}}
+{{- if eq .values.admin.open "nothing" -}}
+tcpSocket:
+  port: {{ .tcpPort | default .port }}
+{{- else -}}
 httpGet:
   path: {{ .path }}
   port: {{ .port }}
   {{- if .values.admin.tls.existingSecret }}
   scheme: HTTPS
   {{- end }}
+{{- end }}
 {{- end }}
 
 {{/* TLS settings with which Prometheus reads the admin port. */}}

@@ -84,6 +84,8 @@ class ChartTest {
                         GATEWAY + "admin: {existingSecret: t, tls: {existingSecret: a}}\nmonitoring: {tlsConfig:"
                                 + " {insecureSkipVerify: true}, podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}\n",
                         SIDECAR + "admin: {tls: {existingSecret: a}}\n",
+                        GATEWAY + "admin: {open: nothing}\n",
+                        SIDECAR + "admin: {open: nothing}\n",
                         SIDECAR + "injection: {namespaceLabels: {streams: 'yes'}, labelValue: orders, failurePolicy:"
                                 + " Ignore}\nmonitoring: {podMonitor: {enabled: true}}\n"
                                 + "env: [{name: A, value: \"$(B) \\\"quoted\\\" \\\\ ü\"}]\n"),
@@ -196,6 +198,21 @@ class ChartTest {
             assertThat(endpoint.path("scheme").asText()).isEqualTo("https");
             assertThat(endpoint.at("/tlsConfig/insecureSkipVerify").asBoolean()).isTrue();
         });
+    }
+
+    @Test
+    void probes_only_connect_if_health_checks_need_the_token() {
+        String closed = "admin: {open: nothing}\n";
+        Manifests gateway = Chart.render(GATEWAY + closed);
+        JsonNode container = gateway.only("Deployment").at("/spec/template/spec/containers/0");
+        JsonNode sidecar = InjectedContainer.of(Chart.render(SIDECAR + closed).only("MutatingAdmissionPolicy"));
+
+        assertThat(gateway.configurations().get(0)).contains("open: nothing");
+        assertThat(container.at("/startupProbe/tcpSocket/port").asText()).isEqualTo("kafka");
+        assertThat(container.at("/readinessProbe/tcpSocket/port").asText()).isEqualTo("admin");
+        assertThat(sidecar.at("/startupProbe/tcpSocket/port").asInt()).isEqualTo(9190);
+        assertThat(container.findValues("httpGet")).isEmpty();
+        assertThat(sidecar.findValues("httpGet")).isEmpty();
     }
 
     @ParameterizedTest
