@@ -160,6 +160,7 @@ public final class Admin implements AutoCloseable {
     private static void diagnose(Applications applications) {
         try {
             applications.diagnose();
+            applications.sizes().update();
         } catch (RuntimeException e) {
             log.warn(
                     applications.groups().cluster(),

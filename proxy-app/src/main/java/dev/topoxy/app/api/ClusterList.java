@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.DescriptionState;
 import dev.topoxy.filters.application.GroupCatalog;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +26,12 @@ public record ClusterList(
     public record Item(String cluster, boolean loaded, boolean showsDescriptions, Map<String, Integer> groups) {
 
         static Item of(GroupCatalog cluster) {
+            Map<DescriptionState, Integer> counts = cluster.counts();
             Map<String, Integer> groups = new LinkedHashMap<>();
-            Arrays.stream(DescriptionState.values()).forEach(state -> groups.put(Records.word(state), 0));
-            cluster.counts().forEach((state, count) -> groups.put(Records.word(state), count));
+            for (DescriptionState state : DescriptionState.values()) {
+                groups.put(Records.word(state), counts.getOrDefault(state, 0));
+            }
+            DeprecatedStates.BY_NAME.forEach((name, state) -> groups.put(name, counts.getOrDefault(state, 0)));
             return new Item(cluster.cluster(), cluster.isLoaded(), cluster.hasHistory(), groups);
         }
     }

@@ -97,6 +97,7 @@ record GroupApi(Clusters clusters, Drawings drawings, Supplier<List<String>> sho
         return Arrays.stream(DescriptionState.values())
                 .filter(state -> Records.word(state).equals(word))
                 .findFirst()
+                .or(() -> Optional.ofNullable(DeprecatedStates.BY_NAME.get(word)))
                 .orElseThrow(() -> HttpException.badRequest("There is no such state. See /api/v1/openapi.json."));
     }
 

@@ -27,6 +27,7 @@ public final class GroupCatalogMetrics implements MetricSource {
             out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);
         }
         out.add(Metric.DESCRIPTIONS, catalog.storedCount(), catalog.cluster());
+        applications.sizes().total().ifPresent(bytes -> out.add(Metric.DESCRIPTIONS_BYTES, bytes, catalog.cluster()));
         out.add(Metric.STORE_LOADED, catalog.isLoaded() ? 1 : 0, catalog.cluster());
         catalog.lag().ifPresent(lag -> {
             lag.records().ifPresent(records -> out.add(Metric.STORE_LAG_RECORDS, records, catalog.cluster()));

@@ -27,7 +27,8 @@ public enum Metric {
     CONNECTIONS_REFUSED(
             "topoxy_connections_refused",
             Kind.COUNTER,
-            "Connections closed because of a connection limit, or during their PROXY header or TLS handshake. They are not counted as opened.",
+            "Connections closed because of a connection limit, or during their PROXY header or TLS handshake. They are"
+                    + " not counted as opened.",
             "cluster",
             "reason"),
     TLS_RELOAD_FAILURES(
@@ -43,7 +44,8 @@ public enum Metric {
     BROKER_CONNECT(
             "topoxy_broker_connect_seconds",
             Kind.HISTOGRAM,
-            "Time from a client's first byte until its broker connection is established. The client's first request waits for this.",
+            "Time from a client's first byte until its broker connection is established. The client's first request"
+                    + " waits for this.",
             "cluster"),
     BROKER_CONNECT_FAILURES(
             "topoxy_broker_connect_failures",
@@ -66,7 +68,8 @@ public enum Metric {
     READING_PAUSES(
             "topoxy_reading_pauses",
             Kind.COUNTER,
-            "How often reading from one side of a connection was paused, by side and reason. Pauses are normal back-pressure.",
+            "How often reading from one side of a connection was paused, by side and reason. Pauses are normal"
+                    + " back-pressure.",
             "cluster",
             "side",
             "reason"),
@@ -75,7 +78,8 @@ public enum Metric {
     REQUEST(
             "topoxy_request_seconds",
             Kind.HISTOGRAM,
-            "Time from the first byte of a request to the last byte of its response. Includes the broker and long polls.",
+            "Time from the first byte of a request to the last byte of its response. Includes the broker and long"
+                    + " polls.",
             "cluster",
             "api"),
     FILTER(
@@ -115,11 +119,13 @@ public enum Metric {
     DIRECT_MEMORY_USED(
             "topoxy_direct_memory_used_bytes",
             Kind.GAUGE,
-            "Direct memory that network buffers use. Above three quarters of the maximum, Topoxy closes the slowest readers."),
+            "Direct memory that network buffers use. Above three quarters of the maximum, Topoxy closes the slowest"
+                    + " readers."),
     HEAP_SHARE(
             "topoxy_heap_share_bytes",
             Kind.GAUGE,
-            "Heap that an owner may use: connections, requests, observers, groups, store, telemetry or admin. The owner responses is deprecated, and always 0.",
+            "Heap that an owner may use: connections, requests, observers, groups, store, telemetry or admin. The"
+                    + " owner responses is deprecated, and always 0.",
             "owner"),
     HEAP_SHARE_USED("topoxy_heap_share_used_bytes", Kind.GAUGE, "Estimated heap that the owner uses.", "owner"),
     HEAP_SHARE_REJECTIONS(
@@ -195,6 +201,12 @@ public enum Metric {
             "cluster",
             "kind"),
     DESCRIPTIONS("topoxy_descriptions", Kind.GAUGE, "Groups with a stored description.", "cluster"),
+    DESCRIPTIONS_BYTES(
+            "topoxy_descriptions_bytes",
+            Kind.GAUGE,
+            "Size of the newest stored descriptions as they were pushed, without unreadable ones. Updated every 10 s,"
+                    + " and absent until all are measured.",
+            "cluster"),
     STORE_LOADED(
             "topoxy_store_loaded",
             Kind.GAUGE,
@@ -215,7 +227,11 @@ public enum Metric {
     enum Kind {
         COUNTER,
         GAUGE,
-        HISTOGRAM
+        HISTOGRAM;
+
+        String exposedName(String base) {
+            return this == COUNTER ? base + "_total" : base;
+        }
     }
 
     private final String base;
@@ -232,7 +248,7 @@ public enum Metric {
 
     /** Returns the name in the Prometheus text format, including the suffix of counters. */
     public String exposedName() {
-        return kind == Kind.COUNTER ? base + "_total" : base;
+        return kind.exposedName(base);
     }
 
     /** Returns the name without a suffix. */

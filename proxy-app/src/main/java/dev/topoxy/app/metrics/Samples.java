@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /** Collects the values of one scrape, grouped by metric. */
 public final class Samples {
 
-    private final Map<Metric, List<CounterDataPointSnapshot>> counters = new EnumMap<>(Metric.class);
-    private final Map<Metric, List<GaugeDataPointSnapshot>> gauges = new EnumMap<>(Metric.class);
+    private record Sample(long value, Labels labels) {}
+
+    private final Map<Metric, List<Sample>> numbers = new EnumMap<>(Metric.class);
     private final Map<Metric, List<HistogramDataPointSnapshot>> histograms = new EnumMap<>(Metric.class);
 
     /**
@@ -30,19 +31,7 @@ public final class Samples {
      * @param labels label values, in the order of {@link Metric#labels()}; enum constants appear in lower case
      */
     public void add(Metric metric, long value, Object... labels) {
-        if (metric.kind() == Metric.Kind.COUNTER) {
-            counters.computeIfAbsent(metric, unknown -> new ArrayList<>())
-                    .add(CounterDataPointSnapshot.builder()
-                            .value((double) value)
-                            .labels(labels(metric, labels))
-                            .build());
-        } else {
-            gauges.computeIfAbsent(metric, unknown -> new ArrayList<>())
-                    .add(GaugeDataPointSnapshot.builder()
-                            .value((double) value)
-                            .labels(labels(metric, labels))
-                            .build());
-        }
+        numbers.computeIfAbsent(metric, unknown -> new ArrayList<>()).add(new Sample(value, labels(metric, labels)));
     }
 
     /** Adds the values of a histogram. */
@@ -66,10 +55,44 @@ public final class Samples {
 
     MetricSnapshots snapshots() {
         List<MetricSnapshot> all = new ArrayList<>();
-        counters.forEach((metric, points) -> all.add(new CounterSnapshot(metadata(metric), points)));
-        gauges.forEach((metric, points) -> all.add(new GaugeSnapshot(metadata(metric), points)));
+        numbers.forEach((metric, samples) -> all.add(snapshot(metric.kind(), metadata(metric), samples)));
+        Stream.of(DeprecatedMetric.values()).map(this::snapshot).forEach(all::add);
         histograms.forEach((metric, points) -> all.add(new HistogramSnapshot(metadata(metric), points)));
         return new MetricSnapshots(all);
+    }
+
+    private MetricSnapshot snapshot(DeprecatedMetric metric) {
+        List<Sample> all = numbers.getOrDefault(metric.successor(), List.of());
+        List<Sample> samples = metric.owner()
+                .map(owner -> all.stream()
+                        .filter(sample -> owner.equals(sample.labels().get("owner")))
+                        .map(sample -> new Sample(sample.value(), Labels.EMPTY))
+                        .toList())
+                .orElse(all);
+        String help = "Deprecated. Use " + metric.replacement() + ".";
+        return snapshot(metric.successor().kind(), new MetricMetadata(metric.base(), help), samples);
+    }
+
+    private static MetricSnapshot snapshot(Metric.Kind kind, MetricMetadata metadata, List<Sample> samples) {
+        return kind == Metric.Kind.COUNTER
+                ? new CounterSnapshot(
+                        metadata, samples.stream().map(Samples::counter).toList())
+                : new GaugeSnapshot(
+                        metadata, samples.stream().map(Samples::gauge).toList());
+    }
+
+    private static CounterDataPointSnapshot counter(Sample sample) {
+        return CounterDataPointSnapshot.builder()
+                .value((double) sample.value())
+                .labels(sample.labels())
+                .build();
+    }
+
+    private static GaugeDataPointSnapshot gauge(Sample sample) {
+        return GaugeDataPointSnapshot.builder()
+                .value((double) sample.value())
+                .labels(sample.labels())
+                .build();
     }
 
     private static MetricMetadata metadata(Metric metric) {

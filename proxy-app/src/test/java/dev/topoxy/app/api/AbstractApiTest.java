@@ -60,6 +60,7 @@ abstract class AbstractApiTest {
     private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
     final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
     Optional<AdminServer> server = Optional.empty();
+    Optional<Applications> applications = Optional.empty();
     volatile Optional<Deployment> deployment = Optional.empty();
     volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
 
@@ -85,6 +86,7 @@ abstract class AbstractApiTest {
                 heap.groups(),
                 heap.telemetry(),
                 () -> ReportedMetrics.NOW);
+        this.applications = Optional.of(applications);
         List<Route> routes =
                 new ArrayList<>(Admin.apiRoutes(new Clusters(List.of(applications)), new Drawings(heap.admin()), heap));
         routes.addAll(PageFiles.routes(() -> {}));

@@ -27,6 +27,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests listing, searching and reading groups and their descriptions. */
 class GroupApiTest extends AbstractApiTest {
@@ -202,6 +204,26 @@ class GroupApiTest extends AbstractApiTest {
                     .as(wrong)
                     .isEqualTo(400);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"asked, requested, 1", "waiting, not_requested, 2", "outline, partial, 3"})
+    void former_names_of_states_select_and_count_groups(String former, String current, int count) throws Exception {
+        for (int group = 0; group < 6; group++) {
+            registry.learn(new TopologyVersion("g" + group, 0, new Uuid(7, group)));
+        }
+        registry.pushRequested("g0");
+        for (String group : List.of("g1", "g2", "g3")) {
+            registry.learnPartialTopology(
+                    group, new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
+        }
+
+        assertThat(json("/api/v1/clusters/main/groups?state=" + former).findValuesAsText("state"))
+                .hasSize(count)
+                .containsOnly(current);
+        JsonNode counts = json("/api/v1/clusters").at("/clusters/0/groups");
+        assertThat(counts.path(former).intValue()).isEqualTo(count);
+        assertThat(counts.path(current).intValue()).isEqualTo(count);
     }
 
     @Test

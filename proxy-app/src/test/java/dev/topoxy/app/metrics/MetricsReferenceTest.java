@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,7 @@ class MetricsReferenceTest {
         out.add(Metric.DEPLOYMENTS, 1, "main", "waiting");
         out.add(Metric.DEPLOYMENTS_ENDED, 1, "main", "refused");
         out.add(Metric.DESCRIPTIONS, 1, "main");
+        out.add(Metric.DESCRIPTIONS_BYTES, 1, "main");
         out.add(Metric.STORE_LOADED, 1, "main");
         out.add(Metric.STORE_LAG_RECORDS, 1, "main");
         out.add(Metric.STORE_LAG, 1, "main");
@@ -91,8 +93,10 @@ class MetricsReferenceTest {
                 .filter(name -> name.startsWith("topoxy_"))
                 .collect(Collectors.toSet());
         assertThat(exposed)
-                .containsExactlyInAnyOrderElementsOf(
-                        Arrays.stream(Metric.values()).map(Metric::exposedName).toList());
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(
+                                Arrays.stream(Metric.values()).map(Metric::exposedName),
+                                Arrays.stream(DeprecatedMetric.values()).map(DeprecatedMetric::exposedName))
+                        .toList());
     }
 
     @ParameterizedTest

@@ -40,6 +40,7 @@ public final class Applications {
     private static final Duration FIRST_METRICS = Duration.ofSeconds(30);
 
     private final GroupCatalog groups;
+    private final DescriptionSizes sizes;
     private final Fleet fleet;
     private final LiveMetrics metrics;
     private final HeapShare groupsShare;
@@ -77,6 +78,7 @@ public final class Applications {
             HeapShare telemetryShare,
             InstantSource clock) {
         this.groups = groups;
+        this.sizes = new DescriptionSizes(groups);
         this.fleet = fleet;
         this.metrics = metrics;
         this.clock = clock;
@@ -88,6 +90,10 @@ public final class Applications {
     /** Returns the stored descriptions of the cluster. */
     public GroupCatalog groups() {
         return groups;
+    }
+
+    public DescriptionSizes sizes() {
+        return sizes;
     }
 
     /** Returns the metrics that clients report. */
