@@ -188,6 +188,14 @@ public final class ReportedMetrics implements LiveMetrics {
     }
 
     @Override
+    public List<ApplicationMetrics.Total> totals(String groupId) {
+        return current(groupId).stream()
+                .flatMap(metrics -> metrics.flows().stream())
+                .map(flow -> new ApplicationMetrics.Total(flow.direction(), flow.topic(), flow.node(), 1_000, 100_000))
+                .toList();
+    }
+
+    @Override
     public Optional<MetricsHistory> history(String groupId) {
         return groupId.equals(application) ? Optional.of(history()) : Optional.empty();
     }

@@ -60,6 +60,11 @@ public final class StoreConfigKeys {
         return new StoreConfigKeys(storeKeys, clientKeys, crossCheck, check);
     }
 
+    /** Returns the settings of the store itself. */
+    public ConfigDef definition() {
+        return new ConfigDef(storeKeys);
+    }
+
     public boolean isKnown(String key) {
         return !definitions(key).isEmpty();
     }

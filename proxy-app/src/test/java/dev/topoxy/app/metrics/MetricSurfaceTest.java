@@ -1,0 +1,106 @@
+package dev.topoxy.app.metrics;
+
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.core.event.CloseReason;
+import dev.topoxy.core.event.PauseReason;
+import dev.topoxy.core.event.Side;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.application.DescriptionState;
+import dev.topoxy.filters.application.GroupCatalog;
+import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.application.TopologySummaryCache;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.plugin.PluginOperation;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.telemetry.DropReason;
+import dev.topoxy.filters.testkit.ReportedMetrics;
+import dev.topoxy.surface.Surface;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+class MetricSurfaceTest {
+
+    private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"([^\"]*)\"");
+
+    private final Surface surface = new Surface();
+
+    @Test
+    void metrics_with_their_types_and_labels_are_kept() throws IOException {
+        for (Metric metric : Metric.values()) {
+            add(metric.exposedName(), metric.kind(), metric.labels());
+        }
+        for (DeprecatedMetric metric : DeprecatedMetric.values()) {
+            Metric successor = metric.successor();
+            add(metric.exposedName(), successor.kind(), metric.owner().isPresent() ? List.of() : successor.labels());
+        }
+        addValues(Metric.CONNECTIONS_CLOSED, "reason", CloseReason.Kind.values());
+        addValues(Metric.READING_PAUSED, "side", Side.values());
+        addValues(Metric.READING_PAUSED, "reason", PauseReason.values());
+        addValues(Metric.TELEMETRY_DROPPED, "reason", DropReason.values());
+        addValues(Metric.PLUGIN, "operation", PluginOperation.values());
+        addValues(Metric.GROUPS, "state", DescriptionState.values());
+        addValues(Metric.DEPLOYMENTS, "state", Deployment.State.values());
+        addValues(Metric.APPLICATION_PROBLEMS, "kind", Problem.Kind.values());
+        addOwners();
+        addApplicationMetrics();
+        surface.assertMatches("metrics.txt");
+    }
+
+    private void add(String name, Metric.Kind kind, List<String> labels) {
+        surface.add(name, "(" + kind.name().toLowerCase(Locale.ROOT) + ")");
+        labels.forEach(label -> surface.add(name, label));
+    }
+
+    private void addValues(Metric metric, String label, Enum<?>[] values) {
+        for (Enum<?> value : values) {
+            surface.add(metric.exposedName(), label + " = " + value.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private void addOwners() {
+        Metrics metrics = new Metrics();
+        metrics.add(new HeapMetrics(Heap.of(64 << 20)));
+        String name = Metric.HEAP_SHARE.exposedName();
+        metrics.scrape()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .flatMap(line -> LABEL.matcher(line).results())
+                .forEach(label -> surface.add(name, label.group(1) + " = " + label.group(2)));
+    }
+
+    private void addApplicationMetrics() {
+        StringWriter export = new StringWriter();
+        PrometheusExport.write(List.of(applications()), new PrintWriter(export));
+        export.toString().lines().forEach(line -> {
+            String[] words = line.split("[ {]", -1);
+            if (line.startsWith("# TYPE")) {
+                surface.add(words[2], "(" + words[3] + ")");
+            }
+            LABEL.matcher(line).results().forEach(label -> surface.add(words[0], label.group(1)));
+        });
+    }
+
+    private static Applications applications() {
+        HeapShare share = HeapShare.unlimited();
+        GroupRegistry registry = new GroupRegistry(share, System::nanoTime);
+        GroupCatalog groups = new GroupCatalog(
+                "main",
+                registry,
+                Optional.empty(),
+                name -> Optional.empty(),
+                name -> TopologyChanges.REJECT,
+                new TopologySummaryCache(share),
+                () -> ReportedMetrics.NOW);
+        return new Applications(
+                groups, Fleet.of(registry), new ReportedMetrics("shop"), share, share, () -> ReportedMetrics.NOW);
+    }
+}
