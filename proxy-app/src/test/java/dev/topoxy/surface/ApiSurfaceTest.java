@@ -50,7 +50,7 @@ class ApiSurfaceTest {
     }
 
     private void addOperations(JsonNode document) {
-        Schemas schemas = new Schemas(document, surface);
+        Schemas schemas = new Schemas(document, surface, true);
         for (Map.Entry<String, JsonNode> path : document.get("paths").properties()) {
             for (Map.Entry<String, JsonNode> operation : path.getValue().properties()) {
                 add(operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), operation.getValue(), schemas);

@@ -19,7 +19,7 @@ class ChartSurfaceTest {
     @Test
     void values_and_their_defaults_are_kept() throws IOException {
         JsonNode schema = MAPPER.readTree(CHART.resolve("values.schema.json").toFile());
-        new Schemas(schema, surface).addFields("values", schema);
+        new Schemas(schema, surface, false).addFields("values", schema);
         addDefaults("values", yaml("values.yaml"));
         surface.assertMatches("chart.txt");
     }

@@ -3,8 +3,12 @@ package dev.topoxy.surface;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
-/** Lists the fields in the JSON schemas of a document, with their types and allowed values. */
-record Schemas(JsonNode document, Surface surface) {
+/**
+ * Lists the fields in the JSON schemas of a document, with their types and allowed values.
+ *
+ * @param output whether programs read these fields, and so rely on the required ones
+ */
+record Schemas(JsonNode document, Surface surface, boolean output) {
 
     /**
      * Adds a value under the heading of the object that contains it. Headings are paths, so that a schema can be renamed
@@ -30,6 +34,9 @@ record Schemas(JsonNode document, Surface surface) {
 
     void addFields(String heading, JsonNode schema) {
         schema.path("properties").properties().forEach(field -> add(heading, field.getKey(), field.getValue()));
+        if (output) {
+            schema.path("required").forEach(name -> surface.add(heading, "always " + name.asText()));
+        }
         if (schema.path("additionalProperties").isObject()) {
             add(heading, "*", schema.get("additionalProperties"));
         }
