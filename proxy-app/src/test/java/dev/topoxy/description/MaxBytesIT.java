@@ -111,6 +111,24 @@ class MaxBytesIT {
     }
 
     @Test
+    void a_description_below_the_limit_that_needs_too_much_heap_is_rejected_with_the_fix() throws Exception {
+        List<TopologyDescriptionNode> nodes =
+                IntStream.range(0, 25_000).mapToObj(i -> node("n" + i)).toList();
+        TopologyDescription description = new TopologyDescription()
+                .setSubtopologies(List.of(new TopologyDescriptionSubtopology()
+                        .setSubtopologyId("0")
+                        .setNodes(nodes)));
+        assertThat(size(description)).isLessThan(DEFAULT_LIMIT);
+        try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+            RawMember member = RawMember.of(client, "many-nodes", "member");
+            member.join(FastHeartbeatBroker.INPUT);
+
+            assertThat(member.push(description).errorMessage()).contains("with its heap", "Raise -Xmx");
+            assertThat(member.heartbeat().topologyDescriptionRequired()).isFalse();
+        }
+    }
+
+    @Test
     void a_limit_of_zero_disables_the_size_limit() throws Exception {
         try (ProxyProcess unlimited = ProxyProcess.inFrontOf(
                         cluster.bootstrap(),

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
@@ -268,18 +268,18 @@ class FileTopologyStoreTest {
 
     @Test
     void a_retired_history_survives_a_restart_until_it_expires() {
-        var now = new AtomicReference<>(Instant.now());
+        var now = new AtomicLong(System.currentTimeMillis());
         FileTopologyStore first = open(temporary);
         push(first, "g", ID, "a").join();
         first.retire("g").join();
         first.close();
 
-        try (var store = new FileTopologyStore(SHARE, now::get)) {
+        try (var store = new FileTopologyStore(SHARE, () -> Instant.ofEpochMilli(now.get()))) {
             store.configure(Map.of("directory", temporary.toString()));
             assertThat(store.lacks("g", ID)).isTrue();
             assertThat(store.document("g").orElseThrow().versions()).hasSize(1);
 
-            now.set(now.get().plus(Duration.ofDays(8)));
+            now.addAndGet(Duration.ofDays(8).toMillis());
             store.sweep();
             assertThat(file(temporary, "g")).doesNotExist();
         }
