@@ -52,8 +52,8 @@ final class ClusterSection {
             "advertised",
             Types.HOST_PORT,
             "as `listen`",
-            "Address that clients connect to, if it differs from `listen`. Required if `listen` is a wildcard "
-                    + "address. If the ports differ, the advertised ports of the brokers are shifted by the same amount.");
+            "Address that clients connect to, if it differs from `listen`. Required if `listen` is a wildcard address."
+                    + " If the ports differ, the advertised ports of the brokers are shifted by the same amount.");
     private static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.of(
             "max.connections",
             Types.integer("a number of connections", 0, Integer.MAX_VALUE),
@@ -66,28 +66,28 @@ final class ClusterSection {
             TopologyChangeSettings.CHANGES_NAME,
             ALLOWED_CHANGES,
             "reject",
-            "Changed topologies that may be deployed under the same application id with `group.protocol=streams`. "
-                    + "`reject`: none, as with Kafka alone. `allow-safe`: those that keep all state and skip no records. "
-                    + "`allow`: all that can run. See [deploying.md](deploying.md).");
+            "Changed topologies that may be deployed under the same application id with `group.protocol=streams`."
+                + " `reject`: none, as with Kafka alone. `allow-safe`: those that keep all state and skip no records."
+                + " `allow`: all that can run. See [deploying.md](deploying.md).");
     private static final ConfigKey<Map<String, TopologyChanges>> CHANGES_GROUPS = ConfigKey.optional(
             TopologyChangeSettings.CHANGES_NAME + ".groups",
             new MapOf<>(ALLOWED_CHANGES.description(), ALLOWED_CHANGES),
             "empty",
-            "Values of `topology.changes` for some applications, such as `{\"test-*\": allow, payments: reject}`. `*` stands "
-                    + "for any text. If several patterns match, the most specific one applies.");
+            "Values of `topology.changes` for some applications, such as `{\"test-*\": allow, payments: reject}`. `*`"
+                    + " stands for any text. If several patterns match, the most specific one applies.");
     private static final ConfigKey<Duration> CHANGES_TIMEOUT = ConfigKey.of(
             TopologyChangeSettings.TIMEOUT_NAME,
             Types.millis(1, Integer.MAX_VALUE),
             String.valueOf(TopologyChangeSettings.DEFAULT_TIMEOUT.toMillis()),
-            "Time that new instances with a changed topology wait for the last old instance to stop. After that, they are "
-                    + "rejected.");
+            "Time that new instances with a changed topology wait for the last old instance to stop. After that, they"
+                    + " are rejected.");
     private static final ConfigKey<KafkaRelease> CHANGES_MIN_BROKER_VERSION = ConfigKey.optional(
             TopologyChangeSettings.MIN_BROKER_VERSION_NAME,
             new Single<>("a release such as 4.2.1", KafkaRelease::parse),
             "unknown",
-            "Oldest release of Kafka that any broker of the cluster runs. A deployment that changes topics can damage "
-                    + "brokers of 4.2.0, which look like later ones. With `metadata.version` 4.2 or older, it is therefore "
-                    + "rejected unless this is `4.2.1` or later.");
+            "Oldest release of Kafka that any broker of the cluster runs. A deployment that changes topics can damage"
+                    + " brokers of 4.2.0, which look like later ones. With `metadata.version` 4.2 or older, it is"
+                    + " therefore rejected unless this is `4.2.1` or later.");
     private static final ConfigKey<ProxyProtocolPolicy.Mode> PROXY_PROTOCOL = ConfigKey.of(
             "proxy.protocol",
             Types.oneOf(ProxyProtocolPolicy.Mode.class),
@@ -105,9 +105,10 @@ final class ClusterSection {
             "ports",
             new BrokerPortsType(),
             "the " + NodePorts.Automatic.COUNT + " ports after `listen`",
-            "Ports on which clients reach the brokers: a range, or a map of node ids to ports such as `{1: "
-                    + "19093, 5: 19094}`. In a range, the first port belongs to node `node.id.first`. By default, the port "
-                    + "is chosen by the node id modulo " + NodePorts.Automatic.COUNT + ".");
+            "Ports on which clients reach the brokers: a range, or a map of node ids to ports such as `{1: 19093, 5:"
+                    + " 19094}`. In a range, the first port belongs to node `node.id.first`. By default, the port is"
+                    + " chosen by the node id modulo " + NodePorts.Automatic.COUNT
+                    + ". Of two nodes with the same port, the second one gets it when the first is no longer running.");
     private static final ConfigKey<Integer> FIRST_NODE_ID = ConfigKey.of(
             "node.id.first",
             Types.integer("a node id", 0, Integer.MAX_VALUE),

@@ -1,6 +1,7 @@
 package dev.topoxy.core.address;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -91,6 +92,37 @@ public final class AddressBook implements AddressMap {
                         new NodeMoved(nodeId, Optional.ofNullable(before).map(Node::broker), broker), now.client.get());
             }
             return now;
+        }
+    }
+
+    /** Passes the port of a node that is not running on to a running node with the same port. */
+    @Override
+    public void learnRunningNodes(int[] nodeIds) {
+        if (!(access instanceof BrokerAddressing.AtPorts atPorts)) {
+            return;
+        }
+        for (int nodeId : nodeIds) {
+            Node known = nodes.get(nodeId);
+            if (known == null || known.client.isEmpty()) {
+                atPorts.nodePorts().portOf(nodeId).ifPresent(port -> reassignPort(port, nodeId, nodeIds));
+            }
+        }
+    }
+
+    private void reassignPort(int port, int nodeId, int[] running) {
+        synchronized (nodeByPort) {
+            Integer owner = nodeByPort.get(port);
+            if (owner != null && Arrays.stream(running).noneMatch(each -> each == owner)) {
+                log.info(
+                        "Cluster {}: node {} takes over port {} from node {}, which is not running",
+                        clusterName,
+                        nodeId,
+                        port,
+                        owner);
+                nodeByPort.put(port, nodeId);
+                nodes.remove(owner);
+                nodes.remove(nodeId);
+            }
         }
     }
 
@@ -221,6 +253,9 @@ public final class AddressBook implements AddressMap {
 
     /** Learns the brokers' addresses from a response that is not forwarded to a client. */
     public void learn(MetadataResponseData metadata) {
+        learnRunningNodes(metadata.brokers().stream()
+                .mapToInt(MetadataResponseData.MetadataResponseBroker::nodeId)
+                .toArray());
         for (MetadataResponseData.MetadataResponseBroker broker : metadata.brokers()) {
             clientAddress(broker.nodeId(), broker.host(), broker.port());
         }

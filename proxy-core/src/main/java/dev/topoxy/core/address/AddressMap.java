@@ -27,6 +27,9 @@ public interface AddressMap {
         return clientAddress(nodeId, new HostPort(host, port));
     }
 
+    /** Reports the ids of all brokers that are running, before their addresses are mapped. */
+    default void learnRunningNodes(int[] nodeIds) {}
+
     /** Reports the cluster id found in a response. */
     void learnClusterId(String clusterId);
 }

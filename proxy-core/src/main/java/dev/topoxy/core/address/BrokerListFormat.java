@@ -27,11 +27,7 @@ enum BrokerListFormat {
      * clients cannot reach. The caller keeps ownership of both buffers.
      */
     void rewrite(ByteBuf in, ByteBuf out, AddressMap map) {
-        int count = this == COMPACT ? Varints.read(in) - 1 : readInt(in);
-        if (count < 0 || count > in.readableBytes() / MIN_ENTRY_BYTES) {
-            throw new MalformedFrameException(
-                    "a list of " + count + " brokers, but only " + in.readableBytes() + " bytes are left");
-        }
+        int count = readCount(in);
         ByteBuf entries = out.alloc().buffer();
         try {
             int kept = 0;
@@ -51,18 +47,43 @@ enum BrokerListFormat {
         }
     }
 
-    private boolean rewriteEntry(ByteBuf in, ByteBuf out, AddressMap map) {
-        int nodeId = readInt(in);
-        String host = readString(in)
-                .orElseThrow(() -> new MalformedFrameException("broker " + nodeId + " has a null host name"));
-        int port = readInt(in);
-        int restAt = in.readerIndex();
+    /** Reads one list from {@code in}, and returns its node ids. */
+    int[] readNodeIds(ByteBuf in) {
+        int[] nodeIds = new int[readCount(in)];
+        for (int i = 0; i < nodeIds.length; i++) {
+            nodeIds[i] = readInt(in);
+            skip(in, stringLength(in));
+            skip(in, Integer.BYTES);
+            skipAfterPort(in);
+        }
+        return nodeIds;
+    }
+
+    private int readCount(ByteBuf in) {
+        int count = this == COMPACT ? Varints.read(in) - 1 : readInt(in);
+        if (count < 0 || count > in.readableBytes() / MIN_ENTRY_BYTES) {
+            throw new MalformedFrameException(
+                    "a list of " + count + " brokers, but only " + in.readableBytes() + " bytes are left");
+        }
+        return count;
+    }
+
+    private void skipAfterPort(ByteBuf in) {
         if (this != CLASSIC_WITHOUT_RACK) {
             skip(in, stringLength(in));
         }
         if (this == COMPACT) {
             Varints.skipTaggedFields(in);
         }
+    }
+
+    private boolean rewriteEntry(ByteBuf in, ByteBuf out, AddressMap map) {
+        int nodeId = readInt(in);
+        String host = readString(in)
+                .orElseThrow(() -> new MalformedFrameException("broker " + nodeId + " has a null host name"));
+        int port = readInt(in);
+        int restAt = in.readerIndex();
+        skipAfterPort(in);
         Optional<HostPort> client = map.clientAddress(nodeId, host, port);
         client.ifPresent(address -> {
             out.writeInt(nodeId);

@@ -152,6 +152,7 @@ final class MetadataRewriter extends FrameRewriter {
             }
             out.writeBytes(front, start, front.readerIndex() - start);
             BrokerListFormat format = brokerFormat();
+            map.learnRunningNodes(format.readNodeIds(front.duplicate()));
             format.rewrite(front, out, map);
             out.writeBytes(front, front.readerIndex(), front.readableBytes());
             if (version >= 2) {

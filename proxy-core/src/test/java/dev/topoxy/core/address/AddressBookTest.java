@@ -7,15 +7,27 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.topoxy.core.testkit.BrokerResponses;
+import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,5 +220,44 @@ class AddressBookTest {
         book.clientAddress(7, BROKER);
         second.join();
         assertThat(announced).containsExactly(BROKER, next);
+    }
+
+    @Test
+    void a_node_gets_the_port_of_one_that_has_been_retired() {
+        HostPort successor = HostPort.parse("broker68:9092");
+        List<AddressBook.NodeMoved> moves = new CopyOnWriteArrayList<>();
+        Optional<HostPort> shared = book.clientAddress(7, BROKER);
+        book.onMoved(moves::add);
+
+        assertThat(advertised(Map.of(7, BROKER, 68, successor))).isEqualTo(Map.of(7, shared.orElseThrow()));
+        assertThat(advertised(Map.of(68, successor))).isEqualTo(Map.of(68, shared.orElseThrow()));
+        assertThat(moves).containsExactly(new AddressBook.NodeMoved(68, Optional.empty(), successor));
+        assertThat(book.candidates(new ListenerEndpoint(PORT_OF_7, OptionalInt.empty())))
+                .containsExactly(successor);
+        assertThat(book.clientAddress(7, BROKER)).as("in an outdated response").isEmpty();
+    }
+
+    @Test
+    void a_node_keeps_its_port_while_it_restarts() {
+        HostPort other = HostPort.parse("broker8:9092");
+        advertised(Map.of(7, BROKER, 8, other));
+        advertised(Map.of(8, other));
+
+        assertThat(book.candidates(new ListenerEndpoint(PORT_OF_7, OptionalInt.empty())))
+                .containsExactly(BROKER);
+    }
+
+    /** Returns the addresses that a client gets in a Metadata response with these brokers. */
+    private Map<Integer, HostPort> advertised(Map<Integer, HostPort> brokers) {
+        Request request = new Request(Frames.request(12, 1, new MetadataRequestData()));
+        ByteArrayOutputStream rewritten = new ByteArrayOutputStream();
+        new MetadataRewriter((short) 12, book, UnpooledByteBufAllocator.DEFAULT)
+                .rewrite(Unpooled.wrappedBuffer(BrokerResponses.to(request, brokers)), part -> {
+                    rewritten.writeBytes(ByteBufUtil.getBytes(part));
+                    part.release();
+                });
+        return Frames.readResponse(new MetadataResponseData(), 12, rewritten.toByteArray()).brokers().stream()
+                .collect(Collectors.toMap(
+                        broker -> broker.nodeId(), broker -> new HostPort(broker.host(), broker.port())));
     }
 }
