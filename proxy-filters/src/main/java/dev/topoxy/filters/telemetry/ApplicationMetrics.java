@@ -116,7 +116,7 @@ public record ApplicationMetrics(
      * @param restoreHighest highest value of {@code restoreRemaining} during this restore
      * @param restoreMovedAt last time at which {@code restoreRemaining} changed
      * @param dropped records dropped since the task started
-     * @param droppedPerMinute records dropped during about the last minute; earlier ones fade out
+     * @param droppedPerMinute records dropped during the last minute
      */
     public record Task(
             String task,

@@ -12,21 +12,36 @@ import org.jspecify.annotations.Nullable;
  * The latest report of one member, and how it differs from the previous one.
  *
  * @param restores progress of the tasks that restore their state, by task id
+ * @param drops the tasks that have dropped records recently; only known to the proxy that received the reports
  */
 public record MemberMetrics(
-        Uuid proxy, String clientId, long reportedNanos, Map<SeriesKey, Series> series, Map<String, Restore> restores)
+        Uuid proxy,
+        String clientId,
+        long reportedNanos,
+        Map<SeriesKey, Series> series,
+        Map<String, Restore> restores,
+        Map<SeriesKey, RecentDrops> drops)
         implements Report {
 
     /** The ordinal of {@code StreamThread.State.RUNNING}. */
     static final int RUNNING = 4;
 
     private static final double NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
-    private static final double NANOS_PER_MINUTE = Duration.ofMinutes(1).toNanos();
+
+    /** Creates the report of a member of another proxy. */
+    public MemberMetrics(
+            Uuid proxy,
+            String clientId,
+            long reportedNanos,
+            Map<SeriesKey, Series> series,
+            Map<String, Restore> restores) {
+        this(proxy, clientId, reportedNanos, series, restores, Map.of());
+    }
 
     /**
      * One reported value.
      *
-     * @param rate increase of a total per second; for dropped records, their number during about the last minute;
+     * @param rate increase of a total per second; for dropped records, their number during the last minute;
      *     {@link Float#NaN} if it is unknown or the value is not a total
      */
     public record Series(double value, float rate) {}
@@ -51,11 +66,21 @@ public record MemberMetrics(
      */
     static MemberMetrics of(String clientId, PushedMetrics pushed, @Nullable MemberMetrics previous, long now) {
         Map<SeriesKey, Series> series = new LinkedHashMap<>();
+        Map<SeriesKey, RecentDrops> drops = new HashMap<>();
         pushed.values().forEach((key, value) -> {
-            double rate = previous != null && key.metric().isTotal() ? previous.rateUntil(key, value, now) : Double.NaN;
+            double rate = Double.NaN;
+            if (previous != null && key.metric() == ClientMetric.RECORDS_DROPPED) {
+                RecentDrops recent = previous.dropsUntil(key, value, now);
+                rate = recent.count(now);
+                if (rate > 0) {
+                    drops.put(key, recent);
+                }
+            } else if (previous != null && key.metric().isTotal()) {
+                rate = previous.rateUntil(key, value, now);
+            }
             series.put(key, new Series(value, (float) rate));
         });
-        return new MemberMetrics(HERE, clientId, now, series, restores(pushed, previous, now));
+        return new MemberMetrics(HERE, clientId, now, series, restores(pushed, previous, now), Map.copyOf(drops));
     }
 
     private static Map<String, Restore> restores(PushedMetrics pushed, @Nullable MemberMetrics previous, long now) {
@@ -96,12 +121,11 @@ public record MemberMetrics(
     }
 
     private double rateUntil(SeriesKey key, double total, long now) {
-        double increase = increaseUntil(key, total);
-        double elapsed = Math.max(1, now - reportedNanos);
-        if (key.metric() != ClientMetric.RECORDS_DROPPED) {
-            return increase * NANOS_PER_SECOND / elapsed;
-        }
-        double faded = rate(key).orElse(0) * Math.exp(-elapsed / NANOS_PER_MINUTE);
-        return faded + (increase * Math.min(1, NANOS_PER_MINUTE / elapsed));
+        return increaseUntil(key, total) * NANOS_PER_SECOND / Math.max(1, now - reportedNanos);
+    }
+
+    private RecentDrops dropsUntil(SeriesKey key, double total, long now) {
+        return drops.getOrDefault(key, RecentDrops.NONE)
+                .with(new RecentDrops.Period(reportedNanos, now, increaseUntil(key, total)));
     }
 }

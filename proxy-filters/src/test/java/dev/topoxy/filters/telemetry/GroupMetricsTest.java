@@ -272,19 +272,27 @@ class GroupMetricsTest {
     }
 
     @Test
-    void dropped_records_are_reported_for_about_a_minute() {
+    void dropped_records_are_reported_for_one_minute() {
         report("a", restoring(0, 1000));
         assertThat(droppedPerMinute()).isEmpty();
         now += 10 * SECOND;
         report("a", restoring(0, 1600));
-        assertThat(droppedPerMinute().orElseThrow()).isCloseTo(600, within(1.0));
-        for (double left : new double[] {221, 81, 30}) {
-            for (int i = 0; i < 6; i++) {
-                now += 10 * SECOND;
-                report("a", restoring(0, 1600));
-            }
-            assertThat(droppedPerMinute().orElseThrow()).as("a minute later").isCloseTo(left, within(1.0));
+        for (int i = 0; i < 6; i++) {
+            assertThat(droppedPerMinute()).as("after %d s", 10 * i).hasValue(600);
+            now += 10 * SECOND;
+            report("a", restoring(0, 1600));
         }
+        assertThat(droppedPerMinute()).hasValue(0);
+    }
+
+    @Test
+    void frequent_reports_of_dropped_records_are_summed_up() {
+        for (int i = 0; i <= 500; i++) {
+            report("a", restoring(0, i));
+            now += SECOND / 10;
+        }
+
+        assertThat(droppedPerMinute()).hasValue(500);
     }
 
     @Test
@@ -294,7 +302,7 @@ class GroupMetricsTest {
             now += 10 * SECOND;
         }
 
-        assertThat(droppedPerMinute().orElseThrow()).isBetween(600.0, 660.0);
+        assertThat(droppedPerMinute()).hasValue(600);
     }
 
     @Test
