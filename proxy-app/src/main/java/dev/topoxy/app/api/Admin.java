@@ -23,8 +23,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,15 +38,14 @@ public final class Admin implements AutoCloseable {
 
     private static final int BROKER_CHECK_SECONDS = 10;
 
-    /** One thread for broker checks, which may wait for a timeout, and one for applications. */
-    private static final int BACKGROUND_THREADS = 2;
-
     private final AdminServer server;
     private final Health health;
     private final Metrics metrics;
-    private final ScheduledExecutorService background =
-            Executors.newScheduledThreadPool(BACKGROUND_THREADS, new DefaultThreadFactory("admin-background", true));
-    private final Map<BrokerCheck, Future<?>> brokerChecks = new HashMap<>();
+    private final ScheduledExecutorService background = newThread("admin-background");
+
+    /** Each check has its own thread, because it may wait for timeouts. */
+    private final Map<BrokerCheck, ExecutorService> brokerChecks = new HashMap<>();
+
     private final Heap heap;
     private final Drawings drawings;
     private final AtomicBoolean drawingsPrepared = new AtomicBoolean();
@@ -142,7 +141,7 @@ public final class Admin implements AutoCloseable {
             if (clusters.stream().anyMatch(check::isFor)) {
                 return false;
             }
-            running.getValue().cancel(false);
+            running.getValue().shutdownNow();
             health.remove(check.condition());
             return true;
         });
@@ -151,10 +150,15 @@ public final class Admin implements AutoCloseable {
                 BrokerCheck check =
                         new BrokerCheck(cluster.name(), cluster.upstream().bootstrapServers());
                 health.addBrokers(check.condition(), check::failure);
-                brokerChecks.put(
-                        check, background.scheduleWithFixedDelay(check, 0, BROKER_CHECK_SECONDS, TimeUnit.SECONDS));
+                ScheduledExecutorService thread = newThread("broker-check");
+                thread.scheduleWithFixedDelay(check, 0, BROKER_CHECK_SECONDS, TimeUnit.SECONDS);
+                brokerChecks.put(check, thread);
             }
         }
+    }
+
+    private static ScheduledExecutorService newThread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
     }
 
     private static void diagnose(Applications applications) {
@@ -174,6 +178,7 @@ public final class Admin implements AutoCloseable {
     @Override
     public void close() {
         background.shutdownNow();
+        brokerChecks.values().forEach(ExecutorService::shutdownNow);
         server.close();
     }
 }

@@ -62,7 +62,7 @@ final class Router {
         }
         // Clients without access must not learn which paths exist.
         return completed(accessControl
-                .rejection(request, AccessControl.Access.PAGE)
+                .rejection(request, AccessControl.Access.DATA)
                 .orElseGet(() -> methods.isEmpty()
                         ? AdminResponse.problem(
                                 404, "There is no such path. See /api/v1/openapi.json for the available paths.")

@@ -84,4 +84,13 @@ class AccessControlTest extends AbstractAdminServerTest {
                     .startsWith("HTTP/1.1 401");
         }
     }
+
+    @Test
+    void clients_without_the_token_do_not_learn_which_paths_exist() throws Exception {
+        start(Optional.of(TOKEN), AdminConfig.Open.HEALTH);
+        for (String line : List.of("GET /echo/x", "POST /echo/x", "GET /nothing")) {
+            assertThat(request(line)).as(line).startsWith("HTTP/1.1 401");
+        }
+        assertThat(request("GET /nothing", "Authorization: Bearer " + TOKEN)).startsWith("HTTP/1.1 404");
+    }
 }

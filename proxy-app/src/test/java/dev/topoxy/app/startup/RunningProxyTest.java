@@ -5,42 +5,101 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.testkit.FreePorts;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RunningProxyTest {
+
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @Test
     void a_proxy_that_cannot_read_its_kafka_store_is_ready_and_degraded(@TempDir Path home) throws Exception {
         try (ServerSocket silentBroker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             int admin = FreePorts.one();
             String config = """
-                    admin: {listen: "127.0.0.1:%d"}
-                    clusters:
-                      - bootstrap.servers: 127.0.0.1:%d
-                        listen: 127.0.0.1:%d
-                        topology.description: {group.streams.topology.description.class: kafka}
-                    """.formatted(admin, silentBroker.getLocalPort(), FreePorts.consecutive(62));
+                admin: {listen: "127.0.0.1:%d"}
+                clusters:
+                  - bootstrap.servers: 127.0.0.1:%d
+                    listen: 127.0.0.1:%d
+                    topology.description: {group.streams.topology.description.class: kafka}
+                """.formatted(admin, silentBroker.getLocalPort(), FreePorts.consecutive(62));
             RunningProxy proxy = RunningProxy.start(new ConfigLoader(home, Map.of()).fromText("test.yaml", config));
             try (proxy) {
-                HttpClient http = HttpClient.newHttpClient();
-                HttpRequest ready = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin + "/readyz"))
-                        .build();
                 await().untilAsserted(() -> {
-                    HttpResponse<String> response = http.send(ready, HttpResponse.BodyHandlers.ofString());
+                    HttpResponse<String> response = readiness(admin);
                     assertThat(response.body())
                             .contains("\"status\":\"degraded\"", "{\"condition\":\"store of main\",\"ok\":false");
                     assertThat(response.statusCode()).isEqualTo(200);
                 });
             }
         }
+    }
+
+    @Test
+    void brokers_that_do_not_respond_delay_no_other_cluster_becoming_ready(@TempDir Path home) throws Exception {
+        List<Closeable> sockets = new ArrayList<>();
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String silent = IntStream.range(0, 20)
+                    .mapToObj(i -> withFullBacklog(sockets))
+                    .collect(Collectors.joining(","));
+            int admin = FreePorts.one();
+            String config = "admin: {listen: '127.0.0.1:" + admin + "'}\nclusters:\n" + cluster("a", silent)
+                    + cluster("b", silent) + cluster("c", "127.0.0.1:" + broker.getLocalPort());
+            try (RunningProxy proxy =
+                    RunningProxy.start(new ConfigLoader(home, Map.of()).fromText("test.yaml", config))) {
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> readiness(admin).statusCode() == 200);
+            }
+        } finally {
+            for (Closeable socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static String cluster(String name, String servers) {
+        int port = FreePorts.consecutive(2);
+        return "  - {name: %s, bootstrap.servers: '%s', listen: '127.0.0.1:%d', brokers: {ports: %d-%d}}\n"
+                .formatted(name, servers, port, port + 1, port + 1);
+    }
+
+    /** Returns an address at which connects time out. */
+    private static String withFullBacklog(List<Closeable> sockets) {
+        try {
+            ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+            sockets.add(server);
+            for (int i = 0; i < 3; i++) {
+                SocketChannel client = SocketChannel.open();
+                sockets.add(client);
+                client.configureBlocking(false);
+                client.connect(server.getLocalSocketAddress());
+            }
+            return "127.0.0.1:" + server.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static HttpResponse<String> readiness(int admin) throws IOException, InterruptedException {
+        HttpRequest ready = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin + "/readyz"))
+                .build();
+        return HTTP.send(ready, HttpResponse.BodyHandlers.ofString());
     }
 }
