@@ -5,11 +5,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.Layout;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.slf4j.Logger;
 
@@ -29,23 +26,18 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
-        encoder.setContext(context);
-        encoder.setCharset(StandardCharsets.UTF_8);
         Optional<String> format = variable(FORMAT);
         Layout<ILoggingEvent> layout = layout(format);
         layout.setContext(context);
         layout.start();
-        encoder.setLayout(layout);
-        encoder.start();
-        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        NonBlockingAppender console = new NonBlockingAppender(layout, System.out);
         console.setContext(context);
-        console.setName("console");
-        console.setEncoder(encoder);
+        console.setName(LogOutput.APPENDER);
         DuplicateFilter duplicates = new DuplicateFilter();
         duplicates.start();
         console.addFilter(duplicates);
         console.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(LogOutput::flush, "log-flush"));
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(console);
         Optional<String> level = variable(LEVEL);

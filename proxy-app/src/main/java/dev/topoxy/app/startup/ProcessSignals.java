@@ -1,6 +1,7 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.logging.LogOutput;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -89,6 +90,7 @@ public final class ProcessSignals implements AutoCloseable {
         }
         if (stopping) {
             log.warn("Received SIG{} again. Closing all connections immediately", name);
+            LogOutput.flush();
             Runtime.getRuntime().halt(SIGNALLED + NUMBERS.getOrDefault(name, 0));
         }
         log.info("Received SIG{}. Shutting down. Send another signal to exit immediately", name);
