@@ -52,7 +52,8 @@ public interface Call {
 
     /**
      * Reserves heap for something large that the filter holds until the response is sent, such as a stored description.
-     * The request and the broker's responses are already accounted for. Returns false if there is too little.
+     * The request and the broker's responses are already accounted for. Returns false if there is too little, or if
+     * the client is throttled.
      */
     boolean tryReserve(long bytes);
 }

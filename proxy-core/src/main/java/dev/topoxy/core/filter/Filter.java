@@ -55,6 +55,17 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
     }
 
     /**
+     * Returns whether the filter gets requests before the broker has accepted the client. By default, this is only true
+     * for the APIs that a broker serves before a login. Other requests wait until the broker has shown that it serves
+     * the client. If it does not, the connection is closed.
+     */
+    default boolean runsBeforeLogin() {
+        return apiKey() == ApiKeys.API_VERSIONS
+                || apiKey() == ApiKeys.SASL_HANDSHAKE
+                || apiKey() == ApiKeys.SASL_AUTHENTICATE;
+    }
+
+    /**
      * Handles one request.
      *
      * @param request the decoded request, which the filter may change

@@ -59,6 +59,11 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
     }
 
     @Override
+    public boolean runsBeforeLogin() {
+        return filters.stream().allMatch(Filter::runsBeforeLogin);
+    }
+
+    @Override
     public int maxRequestBytes() {
         return last().maxRequestBytes();
     }

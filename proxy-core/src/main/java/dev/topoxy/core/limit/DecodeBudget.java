@@ -50,6 +50,7 @@ public final class DecodeBudget {
     private static final int LIMITED_PART = 4;
 
     private final HeapShare share;
+    private final Throttle throttle = new Throttle();
     private final Set<Reservation> waiting = new LinkedHashSet<>();
     private long usedByLarge;
     private long usedByUnaccepted;
@@ -102,6 +103,11 @@ public final class DecodeBudget {
 
     private long limited() {
         return share.capacity() / LIMITED_PART;
+    }
+
+    /** Returns the limit for how often a client may use much of this budget. */
+    public Throttle throttle() {
+        return throttle;
     }
 
     /** Returns the share that this budget manages. */

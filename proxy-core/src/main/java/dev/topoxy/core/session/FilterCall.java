@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.wire.MalformedFrameException;
 import dev.topoxy.core.wire.Messages;
@@ -40,6 +41,9 @@ final class FilterCall implements Call {
 
     /** Heap used by a broker response and its decoded objects, for each byte of the frame. */
     private static final int HEAP_PER_BYTE = 4;
+
+    /** Heap that a filter has used temporarily, for each byte that it keeps. */
+    private static final int GARBAGE_PER_BYTE = 8;
 
     private final Session session;
     private final Relay relay;
@@ -151,7 +155,13 @@ final class FilterCall implements Call {
     }
 
     @Override
-    public synchronized boolean tryReserve(long bytes) {
+    public boolean tryReserve(long bytes) {
+        Throttle throttle = session.settings().decodeBudget().throttle();
+        return throttle.tryAcquire(context.principal(), context.clientAddress(), GARBAGE_PER_BYTE * bytes)
+                && tryHold(bytes);
+    }
+
+    private synchronized boolean tryHold(long bytes) {
         return released
                 || session.settings()
                         .decodeBudget()
@@ -190,6 +200,6 @@ final class FilterCall implements Call {
 
     /** Clients can make responses large, because they choose the groups and the data that the broker stores about them. */
     private boolean tryReserveResponse(int frameBytes) {
-        return frameBytes <= SMALL_RESPONSE_BYTES || tryReserve((long) HEAP_PER_BYTE * frameBytes);
+        return frameBytes <= SMALL_RESPONSE_BYTES || tryHold((long) HEAP_PER_BYTE * frameBytes);
     }
 }

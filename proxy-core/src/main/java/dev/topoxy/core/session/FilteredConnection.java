@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.FilterChain;
 import dev.topoxy.core.filter.Observers;
+import dev.topoxy.core.identity.ClientInfo;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.identity.SaslObserver;
 import dev.topoxy.core.identity.SaslRejection;
@@ -50,6 +51,8 @@ final class FilteredConnection implements ClientConnection {
 
     private @Nullable BrokerApis brokerApis;
     private boolean javaClient;
+    private boolean saslStarted;
+    private boolean loginVerified;
     private int pendingRequests;
     private @Nullable FilteredRequest waiting;
 
@@ -95,8 +98,34 @@ final class FilteredConnection implements ClientConnection {
         return decodeAccount;
     }
 
-    void requestStarted() {
+    /** Returns whether the client may start work that needs this much heap now. */
+    boolean passesThrottle(long heapBytes) {
+        ClientInfo client = session.clientInfo();
+        return settings.decodeBudget()
+                .throttle()
+                .tryAcquire(client.principal(), client.address().getAddress(), heapBytes);
+    }
+
+    void requestStarted(ApiKeys api) {
         pendingRequests++;
+        saslStarted = saslStarted || api == ApiKeys.SASL_HANDSHAKE;
+    }
+
+    /**
+     * Returns whether the client is known to have logged in, or to need no login. After a SASL handshake, a response
+     * alone does not prove that: a broker responds to any API with an error before it closes the connection.
+     */
+    boolean isLoggedIn() {
+        return loginVerified || settings.connector().logsIn() || (relay.hasAcceptedClient() && !saslStarted);
+    }
+
+    /** Asks the broker for something that needs a login, and completes with whether it was served. */
+    CompletableFuture<Boolean> verifyLogin() {
+        return learnAddresses().handle((metadata, failure) -> {
+            loginVerified = failure == null
+                    && (metadata.clusterId() != null || !metadata.brokers().isEmpty());
+            return loginVerified;
+        });
     }
 
     void requestCompleted() {

@@ -11,6 +11,8 @@ import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * their responses on any thread.
  */
 final class FilteredRequest extends PendingRequest {
+
+    private static final int THROTTLE_RETRY_MS = 250;
 
     private final Session session;
     private final Relay relay;
@@ -35,6 +39,7 @@ final class FilteredRequest extends PendingRequest {
     private boolean oversized;
 
     private DecodeBudget.@Nullable Reservation reservation;
+    private @Nullable Future<?> throttleTimer;
 
     /**
      * @param frame the frame or its beginning, including the size field; this object takes ownership
@@ -115,16 +120,28 @@ final class FilteredRequest extends PendingRequest {
 
     private void start() {
         relay.expect(this);
-        connection.requestStarted();
+        connection.requestStarted(filter.apiKey());
         long cost = oversized ? costOfBeginning() : DecodeBudget.cost(frame);
-        if (budget.canHold(cost, relay.hasAcceptedClient()) || !budget.canHold(cost, true)) {
+        if (!needsLogin(cost)) {
             reserveHeap(cost);
-        } else {
-            // Only clients that the broker has accepted may use this much.
-            await();
-            var unused =
-                    connection.learnAddresses().whenComplete((accepted, failure) -> resume(() -> reserveHeap(cost)));
+            return;
         }
+        await();
+        var unused = connection.verifyLogin().thenAccept(loggedIn -> {
+            if (loggedIn) {
+                resume(() -> reserveHeap(cost));
+            } else {
+                session.close(new CloseReason(
+                        CloseReason.Kind.UNSUPPORTED_REQUEST,
+                        "the client sent " + filter.apiKey() + " before its login"));
+            }
+        });
+    }
+
+    /** Returns whether the filter, or this much heap, requires a login that the broker has not confirmed yet. */
+    private boolean needsLogin(long cost) {
+        return (!connection.isLoggedIn() && !filter.runsBeforeLogin())
+                || (!budget.canHold(cost, relay.hasAcceptedClient()) && budget.canHold(cost, true));
     }
 
     private long costOfBeginning() {
@@ -139,6 +156,12 @@ final class FilteredRequest extends PendingRequest {
             reserveHeap(costOfBeginning());
             return;
         }
+        if (!connection.passesThrottle(cost)) {
+            await();
+            throttleTimer =
+                    session.eventLoop().schedule(() -> retryThrottled(cost), THROTTLE_RETRY_MS, TimeUnit.MILLISECONDS);
+            return;
+        }
         DecodeBudget.Reservation reserved = connection.decodeAccount().reserve(cost, accepted);
         if (reserved.granted().isDone()) {
             handle(reserved);
@@ -148,6 +171,18 @@ final class FilteredRequest extends PendingRequest {
         reservation = reserved;
         await();
         var unused = reserved.granted().thenRunAsync(() -> resume(() -> handle(reserved)), session.eventLoop());
+    }
+
+    /** A throttled request may wait for a long time, so it must not keep memory that other clients need. */
+    private void retryThrottled(long cost) {
+        if (relay.isBlockingOthers()) {
+            session.close(new CloseReason(
+                    CloseReason.Kind.STALLED,
+                    "the client's request was throttled while other connections waited for memory"
+                            + " (limits.queued.max.request.bytes)"));
+        } else {
+            resume(() -> reserveHeap(cost));
+        }
     }
 
     private void await() {
@@ -176,6 +211,9 @@ final class FilteredRequest extends PendingRequest {
         markWithoutResponse();
         if (reservation != null) {
             reservation.release();
+        }
+        if (throttleTimer != null) {
+            throttleTimer.cancel(false);
         }
     }
 

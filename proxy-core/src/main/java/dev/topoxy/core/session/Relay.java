@@ -181,6 +181,11 @@ final class Relay {
         requests.aggregationResized(bytes);
     }
 
+    /** Returns whether other connections wait for the memory of the aggregated request. */
+    boolean isBlockingOthers() {
+        return requests.isBlockingOthers();
+    }
+
     /** Returns the sink that forwards the client's next frame to the broker. */
     FrameSink forwardFrame() {
         return broker.beginFrame();

@@ -145,6 +145,10 @@ final class RequestReader implements FrameAggregator.MemoryListener {
         }
     }
 
+    boolean isBlockingOthers() {
+        return aggregation.isBlockingOthers();
+    }
+
     private void aggregationResumed() {
         flow.set(PauseReason.AGGREGATION_FULL, aggregation.isWaiting());
     }

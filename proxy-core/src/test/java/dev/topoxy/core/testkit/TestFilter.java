@@ -43,6 +43,12 @@ public final class TestFilter<Q extends ApiMessage, R extends ApiMessage> implem
         return this;
     }
 
+    /** Returns true, so that the scripts of brokers need not respond to the check of the login. */
+    @Override
+    public boolean runsBeforeLogin() {
+        return true;
+    }
+
     @Override
     public ApiKeys apiKey() {
         return api;

@@ -1,0 +1,40 @@
+package dev.topoxy.core.limit;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Returns the total length of the garbage collector's pauses in milliseconds, without the first few milliseconds of
+ * each. Only differences are meaningful. The total grows with long pauses and shrinks with short ones. Not thread-safe.
+ */
+final class GcPauses implements LongSupplier {
+
+    /** A collection that finds little live data takes less time than this, and clients do not notice it. */
+    private static final int HARMLESS_MS = 5;
+
+    /** Loaded in the background on first use, because loading takes longer than an event loop may block. */
+    private @Nullable CompletableFuture<List<GarbageCollectorMXBean>> collectors;
+
+    @Override
+    public long getAsLong() {
+        if (collectors == null) {
+            collectors = CompletableFuture.supplyAsync(GcPauses::pausingCollectors);
+        }
+        long total = 0;
+        for (GarbageCollectorMXBean collector : collectors.getNow(List.of())) {
+            total += collector.getCollectionTime() - HARMLESS_MS * collector.getCollectionCount();
+        }
+        return total;
+    }
+
+    /** ZGC and Shenandoah report their concurrent work as separate collectors, whose names end in "Cycles". */
+    private static List<GarbageCollectorMXBean> pausingCollectors() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().endsWith("Cycles"))
+                .toList();
+    }
+}
