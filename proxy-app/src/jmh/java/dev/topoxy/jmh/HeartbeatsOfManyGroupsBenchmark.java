@@ -5,8 +5,9 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.DescriptionServices;
 import dev.topoxy.filters.description.plugin.PluginListener;
+import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.ManyGroups;
@@ -83,14 +84,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 ManyGroups.write(directory, document);
             }
         }
-        TopologyDescriptionService service = DescriptionServices.open(
-                "main",
-                "127.0.0.1:1",
-                settings(),
-                Optional.empty(),
-                PluginListener.NONE,
-                HeapShare.unlimited(),
-                HeapShare.unlimited());
+        var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
+        service.start(new ServiceSetup("127.0.0.1:1", settings(), Optional.empty()));
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);

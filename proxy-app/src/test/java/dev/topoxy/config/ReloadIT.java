@@ -9,11 +9,14 @@ import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.LiveObjects;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.Scrape;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.SharedBrokers;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +32,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,11 +79,11 @@ class ReloadIT {
 
     private String cluster(String name, int port, String... settings) {
         return """
-                  - name: %s
-                    bootstrap.servers: %s
-                    listen: %s
-                    brokers: {ports: %d-%d}
-                """.formatted(name, brokers.bootstrap(), address(port), ports + port + 1, ports + port + 1)
+              - name: %s
+                bootstrap.servers: %s
+                listen: %s
+                brokers: {ports: %d-%d}
+            """.formatted(name, brokers.bootstrap(), address(port), ports + port + 1, ports + port + 1)
                 + String.join("", settings);
     }
 
@@ -93,6 +97,12 @@ class ReloadIT {
         Files.writeString(next.resolve("topoxy.yaml"), yaml);
         Path link = Files.createSymbolicLink(directory.resolve("..data_tmp"), next.getFileName());
         Files.move(link, directory.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void sighup() throws IOException, InterruptedException {
+        new ProcessBuilder("kill", "-HUP", Long.toString(proxy.jvm().pid()))
+                .start()
+                .waitFor();
     }
 
     private void awaitLog(String text) {
@@ -139,6 +149,10 @@ class ReloadIT {
             sending.start();
 
             mount(yaml(cluster("steady", 0), cluster("joining", 4)));
+            awaitLog("is not applied, because it removes cluster 'leaving'");
+            assertThat(Scrape.of(admin).sum(SUCCESSFUL)).isZero();
+            assertServes(address(2));
+            sighup();
             awaitLog("cluster 'leaving': removed");
             assertServes(address(4));
             assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), ports + 2))
@@ -166,8 +180,8 @@ class ReloadIT {
         assertThat(Scrape.of(admin).sum(SUCCESSFUL)).isZero();
         assertServes(address(2));
 
-        mount(yaml(cluster("steady", 0, "    max.connections: 5\n")));
-        awaitLog("cluster 'leaving': removed");
+        mount(yaml(cluster("steady", 0, "    max.connections: 5\n"), cluster("leaving", 2)));
+        awaitLog("Applied the configuration");
         assertThat(Scrape.of(admin).sum(SUCCESSFUL)).isEqualTo(1);
         assertServes(address(0));
     }
@@ -199,10 +213,10 @@ class ReloadIT {
     @Test
     void the_previous_plugin_runs_again_if_the_new_one_does_not_start() throws Exception {
         String sameDirectory = """
-                    topology.description:
-                      group.streams.topology.description.class: file
-                      plugin.config: {directory: %s}
-                """.formatted(directory.resolve("store"));
+                topology.description:
+                  group.streams.topology.description.class: file
+                  plugin.config: {directory: %s}
+            """.formatted(directory.resolve("store"));
         mount(yaml(cluster("steady", 0, sameDirectory), cluster("leaving", 2, sameDirectory)));
         awaitLog("Rejected the changed configuration");
         assertServes(address(0));
@@ -211,9 +225,56 @@ class ReloadIT {
         assertThat(Scrape.of(admin).sum("topoxy_store_loaded")).isEqualTo(2);
     }
 
-    /** Each change starts other plugins, while clients are connected. */
     @Test
-    void replaced_plugins_leave_nothing_behind() throws Exception {
+    void descriptions_and_connections_survive_changes_that_are_rejected() throws Exception {
+        String fileStore =
+                "    topology.description: {group.streams.topology.description.class: file, plugin.config: {directory: "
+                        + directory.resolve("store") + "}}\n";
+        try (RawClient client = RawClient.connect(address(0));
+                ServerSocket occupied = new ServerSocket(ports + 4, 1, InetAddress.getLoopbackAddress())) {
+            String group = joinAndPush(client);
+
+            mount(yaml(cluster("steady", 0, fileStore), cluster("leaving", 2), cluster("blocked", 4)));
+            awaitLog("cannot listen on " + address(4));
+            assertThat(client.describeGroup(group).topologyDescription()).isNotNull();
+
+            mount(yaml(cluster("steady", 0, fileStore), cluster("leaving", 2, fileStore)));
+            awaitLog("is used by another cluster");
+            assertThat(client.describeGroup(group).topologyDescription()).isNotNull();
+        }
+    }
+
+    @Test
+    void descriptions_and_counters_survive_changes_of_other_settings() throws Exception {
+        String group;
+        try (RawClient client = RawClient.connect(address(0))) {
+            group = joinAndPush(client);
+        }
+        String settings = """
+                telemetry: {interval.ms: 5000}
+                topology.description: {plugin.timeout.ms: 9000, refresh: never, plugin.config: {history: 3}}
+            """;
+        String twoServers = brokers.bootstrap() + "," + brokers.bootstrap().replace("127.0.0.1", "localhost");
+
+        mount(yaml(cluster("steady", 0, settings).replace(brokers.bootstrap(), twoServers), cluster("leaving", 2)));
+        awaitLog("Applied the configuration");
+
+        try (RawClient client = RawClient.connect(address(0))) {
+            assertThat(client.describeGroup(group).topologyDescription()).isNotNull();
+        }
+        assertThat(Scrape.of(admin).sum("topoxy_pushes_received_total")).isEqualTo(1);
+    }
+
+    private static String joinAndPush(RawClient client) throws IOException {
+        RawMember member = RawMember.of(client, "reload-" + Uuid.randomUuid(), "member");
+        assertThat(member.join(TOPIC).errorCode()).isZero();
+        assertThat(member.push(TOPIC).errorCode()).isZero();
+        return member.group();
+    }
+
+    /** Each change replaces the filters, while clients are connected. */
+    @Test
+    void replaced_filters_leave_nothing_behind() throws Exception {
         try (Admin client = Admin.create(Map.of("bootstrap.servers", address(0)))) {
             for (int i = 1; i <= 5; i++) {
                 assertThat(client.describeTopics(List.of(TOPIC)).allTopicNames().get(30, TimeUnit.SECONDS))
@@ -227,9 +288,9 @@ class ReloadIT {
             }
         }
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () -> assertThat(LiveObjects.count(proxy.jvm()).of("dev.topoxy.app.startup.ClusterFeatures"))
-                                .isEqualTo(2));
+                .untilAsserted(() -> assertThat(LiveObjects.count(proxy.jvm())
+                                .of("dev.topoxy.filters.description.TopologyDescriptionFilters"))
+                        .isEqualTo(2));
         assertThat(Scrape.of(admin).lines()).doesNotHaveDuplicates();
     }
 
@@ -249,9 +310,7 @@ class ReloadIT {
     @Test
     void sighup_reloads_and_settings_that_need_a_restart_are_named() throws Exception {
         mount("event.loop.threads: 3\n" + yaml(cluster("steady", 0)));
-        new ProcessBuilder("kill", "-HUP", Long.toString(proxy.jvm().pid()))
-                .start()
-                .waitFor();
+        sighup();
         awaitLog("Restart the proxy to apply the changes to event.loop.threads");
         awaitLog("Received SIGHUP");
         assertServes(address(0));

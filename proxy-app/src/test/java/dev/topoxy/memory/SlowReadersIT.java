@@ -146,11 +146,8 @@ class SlowReadersIT {
             Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> used() == 0);
             assertThat(closed("out_of_memory")).isZero();
             List<String> lines = Files.readAllLines(proxy.jvm().log());
-            String atStart = "limits.queued.max.request.bytes is 67108864, but direct memory is limited to 24 MiB";
-            assertThat(lines).anyMatch(line -> line.contains(atStart));
             assertThat(lines)
                     .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                    .filteredOn(line -> !line.contains(atStart))
                     .isNotEmpty()
                     .hasSizeLessThan(10)
                     .allMatch(line -> line.contains("Direct memory is low")

@@ -1,12 +1,15 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
+import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The settings of one cluster.
@@ -25,4 +28,12 @@ public record ClusterConfig(
         Optional<TopologyDescriptionSettings> topologyDescription,
         TopologyChangeSettings topologyChanges,
         Optional<OpenLineageSettings> openLineage,
-        Optional<TelemetrySettings> telemetry) {}
+        Optional<TelemetrySettings> telemetry) {
+
+    /** Returns the settings of the description store or plugin, unless descriptions are disabled. */
+    public Optional<ServiceSetup> serviceSetup() {
+        String servers =
+                upstream.bootstrapServers().stream().map(HostPort::toString).collect(Collectors.joining(","));
+        return topologyDescription.map(settings -> new ServiceSetup(servers, settings, openLineage));
+    }
+}

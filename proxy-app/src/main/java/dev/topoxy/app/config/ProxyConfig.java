@@ -2,21 +2,25 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A valid and complete configuration.
  *
  * @param clusters at least one. Their names and ports are distinct
  * @param relay the settings that all clusters share
+ * @param gcPausePerMinute the pauses of the garbage collector above which clients are throttled; zero for no limit
  * @param drain the time that clients have to finish during a shutdown
  * @param warnings one line each, for the user
  */
 public record ProxyConfig(
         List<ClusterConfig> clusters,
         RelaySettings relay,
+        Duration gcPausePerMinute,
         DrainSettings drain,
         AdminConfig admin,
         List<String> warnings) {
@@ -24,6 +28,11 @@ public record ProxyConfig(
     public ProxyConfig {
         clusters = List.copyOf(clusters);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the cluster with this name, if there is one. */
+    public Optional<ClusterConfig> cluster(String name) {
+        return clusters.stream().filter(cluster -> cluster.name().equals(name)).findFirst();
     }
 
     /** Returns the names of the settings that differ from those of a running proxy and only apply after a restart. */

@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
+import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,8 @@ final class ProxySection {
             "shutdown.delay.ms",
             Types.millis(0, Types.HOUR_MS),
             "0",
-            "Time between SIGTERM and the start of the shutdown. During this time the proxy reports that it is "
-                    + "not ready, but still accepts connections. In Kubernetes, set 10000 so that endpoints are updated "
+            "Time between SIGTERM and the start of the shutdown. During this time the proxy reports that it is not"
+                    + " ready, but still accepts connections. In Kubernetes, set 10000 so that endpoints are updated "
                     + "first.");
     private static final ConfigKey<Duration> SHUTDOWN_DEADLINE = ConfigKey.of(
             "shutdown.deadline.ms",
@@ -70,9 +71,9 @@ final class ProxySection {
             "queued.max.request.bytes",
             Types.integer("a size in bytes", 1, Integer.MAX_VALUE),
             "67108864",
-            "Memory for incomplete requests that the proxy has to read as a whole, shared by all connections. At "
-                    + "the limit, the proxy stops reading from connections that need more, and closes those that send less "
-                    + "than 16 KiB per second.");
+            "Memory for incomplete requests that the proxy has to read as a whole, shared by all connections. At the"
+                    + " limit, the proxy stops reading from connections that need more, and closes those that send less"
+                    + " than 16 KiB per second. The default is at most a quarter of the direct memory.");
     private static final ConfigKey<Duration> REQUEST_STALL_TIMEOUT = ConfigKey.of(
             "request.stall.timeout.ms",
             Types.millis(1, Types.HOUR_MS),
@@ -84,8 +85,12 @@ final class ProxySection {
             Types.millis(0, Integer.MAX_VALUE),
             "0",
             "Time after which an idle connection is closed. `0` leaves this to the brokers.");
-    private static final ConfigKey<Duration> GC_PAUSE =
-            ConfigKey.of("gc.pause.ms.per.minute", Types.millis(0, 60_000), "100", "Deprecated. Has no effect.");
+    private static final ConfigKey<Duration> GC_PAUSE = ConfigKey.of(
+            "gc.pause.ms.per.minute",
+            Types.millis(0, 60_000),
+            "100",
+            "Time per minute that long garbage collections may pause the proxy. Above it, clients that keep sending"
+                    + " very large requests are throttled. `0` disables this.");
 
     private static final ConfigKey<Duration> KEEPALIVE_IDLE = ConfigKey.of(
             "keepalive.idle.ms",
@@ -110,9 +115,9 @@ final class ProxySection {
             "client.user.timeout.ms",
             Types.millis(0, Types.HOUR_MS),
             "0",
-            "Time that data sent to a client may remain unacknowledged before the connection is closed. `0` means"
-                    + " the kernel's default. Consumers that pause between polls also stop acknowledging data, so set this "
-                    + "higher than their `max.poll.interval.ms`.");
+            "Time that data sent to a client may remain unacknowledged before the connection is closed. `0` means the"
+                    + " kernel's default. Consumers that pause between polls also stop acknowledging data, so set this"
+                    + " higher than their `max.poll.interval.ms`.");
 
     private static final Section LIMITS = new Section(
             "limits",
@@ -172,6 +177,7 @@ final class ProxySection {
         return new ProxyConfig(
                 clusters.stream().flatMap(cluster -> cluster.config().stream()).toList(),
                 relay,
+                root.section(LIMITS).getOrDefault(GC_PAUSE),
                 drain,
                 admin,
                 errors.warnings());
@@ -182,7 +188,7 @@ final class ProxySection {
                 maxRequestBytes,
                 limits.getOrDefault(MAX_CONNECTIONS),
                 limits.getOrDefault(MAX_CONNECTIONS_PER_IP),
-                limits.getOrDefault(QUEUED_MAX_REQUEST_BYTES),
+                queuedMaxRequestBytes(limits),
                 limits.getOrDefault(MAX_IN_FLIGHT_REQUESTS),
                 limits.getOrDefault(REQUEST_STALL_TIMEOUT),
                 limits.getOrDefault(MAX_IDLE));
@@ -245,5 +251,13 @@ final class ProxySection {
                     "cluster '" + cluster.name() + "' uses " + cluster.ports() + ", which overlaps cluster '"
                             + earlier.name() + "' on " + earlier.ports() + ": change the ports of one of them");
         }
+    }
+
+    /** Incomplete requests must leave enough direct memory for the clients that are served. */
+    private static int queuedMaxRequestBytes(SectionReader limits) {
+        int bytes = limits.getOrDefault(QUEUED_MAX_REQUEST_BYTES);
+        return limits.get(QUEUED_MAX_REQUEST_BYTES).isPresent()
+                ? bytes
+                : (int) Math.min(bytes, PlatformDependent.maxDirectMemory() / 4);
     }
 }

@@ -10,7 +10,7 @@ public record HeapMetrics(Heap heap) implements MetricSource {
 
     @Override
     public void collect(Samples out) {
-        out.add(Metric.THROTTLING, 0);
+
         heap.shares().forEach(share -> collect(share, out));
         collect(DEPRECATED, out);
     }

@@ -11,10 +11,15 @@ public enum Metric {
             "version",
             "java"),
     READY("topoxy_ready", Kind.GAUGE, "1 if `/readyz` returns 200, otherwise 0."),
+    LOG_DROPPED(
+            "topoxy_log_dropped_messages",
+            Kind.COUNTER,
+            "Log messages that were dropped, because standard output was not read fast enough."),
     RELOAD_SUCCESSFUL(
             "topoxy_config_last_reload_successful",
             Kind.GAUGE,
-            "0 if the last change of the configuration file was rejected, otherwise 1. The log contains the reason."),
+            "0 if the last change of the configuration file was rejected or waits for SIGHUP, otherwise 1. The log"
+                    + " contains the reason."),
     RELOAD_TIME(
             "topoxy_config_last_reload_success_timestamp_seconds",
             Kind.GAUGE,
@@ -133,7 +138,10 @@ public enum Metric {
             Kind.COUNTER,
             "How often something did not fit into the owner's share of the heap. See [Heap](operations.md#heap).",
             "owner"),
-    THROTTLING("topoxy_throttling", Kind.GAUGE, "Deprecated. Always 0."),
+    THROTTLING(
+            "topoxy_throttling",
+            Kind.GAUGE,
+            "1 while garbage collection pauses exceed their limit, so that large requests are throttled."),
     AGGREGATION_BUDGET(
             "topoxy_aggregation_budget_bytes",
             Kind.GAUGE,

@@ -10,9 +10,12 @@ import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
 import dev.topoxy.app.metrics.TelemetryMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
-import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.event.RelayListener;
+import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -21,11 +24,8 @@ import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.DescriptionServices;
-import dev.topoxy.filters.description.plugin.PluginLoadException;
-import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.plugin.ReloadableService;
 import dev.topoxy.filters.description.store.BuiltInStores;
-import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -34,182 +34,222 @@ import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The filters and the plugin of one cluster, and their data for the admin server. They keep running while the settings
- * that they depend on stay the same.
+ * The features of one cluster, and their data for the admin server. A changed setting only replaces the parts that depend on
+ * it. One thread configures and closes this object, while others use the features and collect the metrics.
  */
 final class ClusterFeatures implements MetricSource, AutoCloseable {
 
-    private final ClusterConfig config;
+    /** The features as the relay sees them. It replaces the connections of a cluster when these settings change. */
+    private record Wiring(
+            ClusterFeatures cluster, Optional<TopologyDescriptionSettings> descriptions, Optional<Duration> interval)
+            implements Feature {
+
+        @Override
+        public List<Filter<?, ?>> filters(ClientConnection connection) {
+            return cluster.features.filters(connection);
+        }
+
+        @Override
+        public List<Observer> observers(ClientConnection connection) {
+            return cluster.features.observers(connection);
+        }
+    }
+
+    private final String name;
     private final Heap heap;
-    private final Health health;
-    private final RelayListener relayListener;
-    private final Optional<TopologyDescriptionService> store;
+    private final TopologySummaryCache summaries;
+    private final Optional<RelayMetrics> relayMetrics;
+    private final TopologyMetrics topologyMetrics;
+    private final TelemetryMetrics telemetryMetrics;
+    private final GroupRegistry groups;
     private final RollingDeployments deployments;
-    private final Optional<TelemetryFilters> telemetry;
-    private final Feature features;
-    private final Fleet fleet;
-    private final FleetExchange fleetExchange;
-    private final Optional<Applications> applications;
-    private final List<MetricSource> metrics = new ArrayList<>();
+    private final ReloadableService store;
+
+    private ClusterConfig config;
+    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+    private Optional<TelemetryFilters> telemetry = Optional.empty();
+    private volatile Fleet fleet;
+    private Optional<FleetExchange> fleetExchange = Optional.empty();
+    private Optional<Applications> applications = Optional.empty();
+    private volatile Feature features = Feature.NONE;
+    private volatile List<MetricSource> metrics = List.of();
 
     /**
-     * Creates the filters and starts the plugin.
+     * Creates features that do nothing until the {@link #store} has been started and {@link #configure} has been called.
      *
      * @param counting whether to count the events of connections
-     * @param health gets the state of the store, until {@link #close}
      */
-    ClusterFeatures(ClusterConfig config, Heap heap, boolean counting, TopologySummaryCache summaries, Health health)
-            throws PluginLoadException {
+    ClusterFeatures(ClusterConfig config, Heap heap, boolean counting, TopologySummaryCache summaries) {
         this.config = config;
         this.heap = heap;
-        this.health = health;
-        relayListener = counting ? register(new RelayMetrics(config.name())) : RelayListener.NONE;
-        GroupRegistry groups = new GroupRegistry(heap.groups(), System::nanoTime);
+        this.summaries = summaries;
+        name = config.name();
+        relayMetrics = counting ? Optional.of(new RelayMetrics(name)) : Optional.empty();
+        topologyMetrics = new TopologyMetrics(name);
+        telemetryMetrics = new TelemetryMetrics(name);
+        groups = new GroupRegistry(heap.groups(), System::nanoTime);
         deployments = new RollingDeployments(
-                config.topologyDescription().isPresent() ? config.topologyChanges() : TopologyChangeSettings.OFF,
-                heap.groups(),
-                System::nanoTime,
-                InstantSource.system());
-        Optional<TopologyDescriptionFilters> descriptions = startDescriptions(groups);
-        store = descriptions.map(TopologyDescriptionFilters::service);
-        try {
-            telemetry = startTelemetry();
-        } catch (RuntimeException e) {
-            store.ifPresent(TopologyDescriptionService::close);
-            throw e;
+                TopologyChangeSettings.OFF, heap.groups(), System::nanoTime, InstantSource.system());
+        store = new ReloadableService(name, topologyMetrics, heap.store(), heap.groups());
+        fleet = newFleet();
+    }
+
+    /** Returns whether these settings are for the same cluster: they have its name and one of its bootstrap servers. */
+    boolean isFor(ClusterConfig other) {
+        return other.name().equals(name)
+                && !Collections.disjoint(
+                        other.upstream().bootstrapServers(), config.upstream().bootstrapServers());
+    }
+
+    /** Returns the settings for the relay. Changes nothing. */
+    ClusterSettings relaySettings(ClusterConfig next) {
+        return new ClusterSettings(
+                name,
+                next.listen(),
+                next.upstream(),
+                next.maxConnections(),
+                new Wiring(this, next.topologyDescription(), interval(next)),
+                relayMetrics.map(RelayListener.class::cast).orElse(RelayListener.NONE));
+    }
+
+    ReloadableService store() {
+        return store;
+    }
+
+    /** Applies settings with which the {@link #store} has been started. */
+    void configure(ClusterConfig next) {
+        ClusterConfig previous = config;
+        config = next;
+        store.settle(next.serviceSetup());
+        deployments.configure(
+                next.topologyDescription().isPresent() ? next.topologyChanges() : TopologyChangeSettings.OFF);
+        if (descriptions.isEmpty() || !next.topologyDescription().equals(previous.topologyDescription())) {
+            descriptions = next.topologyDescription()
+                    .map(settings -> new TopologyDescriptionFilters(
+                            store, settings, groups, topologyMetrics, heap.groups(), System::nanoTime));
         }
-        Duration interval =
-                config.telemetry().map(TelemetrySettings::interval).orElse(TelemetrySettings.DEFAULT_INTERVAL);
-        fleet = new Fleet(groups, interval, heap.groups(), System::nanoTime);
-        fleetExchange = startFleetExchange();
-        features = attach(groups, descriptions);
-        Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
-        GroupCatalog catalog = new GroupCatalog(
-                config.name(),
-                groups,
-                history,
-                deployments::find,
-                deployments::allowed,
-                summaries,
-                InstantSource.system());
-        applications = store.isEmpty() && telemetry.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Applications(
-                        catalog,
-                        fleet,
-                        telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE),
-                        heap.groups(),
-                        heap.telemetry(),
-                        InstantSource.system()));
-        applications.map(GroupCatalogMetrics::new).ifPresent(metrics::add);
-        history.ifPresent(kept -> health.addOptional(
-                storeCondition(),
-                () -> kept.isLoaded()
-                        ? Optional.empty()
-                        : Optional.of("The store has not been read completely. Descriptions may be missing.")));
+        if (!interval(next).equals(interval(previous)) || !fleetTopic(next).equals(fleetTopic(previous))) {
+            stopFleetExchange();
+            fleet = newFleet();
+        }
+        configureTelemetry(previous);
+        fleetExchange = fleetExchange.or(() -> fleetTopic(next).map(this::startFleetExchange));
+        features = attach();
+        applications =
+                descriptions.isEmpty() && telemetry.isEmpty() ? Optional.empty() : Optional.of(newApplications());
+        metrics = Stream.<Optional<? extends MetricSource>>of(
+                        relayMetrics,
+                        descriptions.map(any -> topologyMetrics),
+                        descriptions.map(any -> new DeploymentMetrics(name, deployments)),
+                        telemetry.map(any -> telemetryMetrics),
+                        applications.map(GroupCatalogMetrics::new))
+                .<MetricSource>flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
-    private Feature attach(GroupRegistry groups, Optional<TopologyDescriptionFilters> descriptions) {
+    private Feature attach() {
         return Feature.inOrder(List.of(
                 descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
                 descriptions
                         .<Feature>map(each -> new DeploymentFilters(deployments, each))
                         .orElse(Feature.NONE),
                 descriptions.map(Feature.class::cast).orElse(Feature.NONE),
-                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
+                telemetry
+                        .map(each -> each.feature((group, member) -> fleet.mayHaveMember(group, member)))
+                        .orElse(Feature.NONE),
                 descriptions.isPresent() || telemetry.isPresent() ? groups : Feature.NONE));
     }
 
-    private Optional<TopologyDescriptionFilters> startDescriptions(GroupRegistry groups) throws PluginLoadException {
-        if (config.topologyDescription().isEmpty()) {
-            return Optional.empty();
+    private void configureTelemetry(ClusterConfig previous) {
+        if (telemetry.isPresent() && interval(config).equals(interval(previous))) {
+            config.telemetry().ifPresent(telemetry.get()::configure);
+            return;
         }
-        TopologyDescriptionSettings settings = config.topologyDescription().get();
-        TopologyMetrics counted = register(new TopologyMetrics(config.name()));
-        register(new DeploymentMetrics(config.name(), deployments));
-        TopologyDescriptionService service = DescriptionServices.open(
-                config.name(),
-                bootstrapServers(),
-                settings,
-                config.openLineage(),
-                counted,
-                heap.store(),
-                heap.groups());
-        return Optional.of(
-                new TopologyDescriptionFilters(service, settings, groups, counted, heap.groups(), System::nanoTime));
+        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry = config.telemetry()
+                .map(settings ->
+                        new TelemetryFilters(name, settings, heap.telemetry(), heap.groups(), telemetryMetrics));
     }
 
-    private Optional<TelemetryFilters> startTelemetry() {
-        return config.telemetry()
-                .map(settings -> new TelemetryFilters(
-                        config.name(),
-                        settings,
-                        heap.telemetry(),
-                        heap.groups(),
-                        register(new TelemetryMetrics(config.name()))));
+    private static Optional<Duration> interval(ClusterConfig config) {
+        return config.telemetry().map(TelemetrySettings::interval);
     }
 
-    private FleetExchange startFleetExchange() {
+    /** What the exchange with other proxies depends on. */
+    private record FleetTopic(Map<String, String> storeConfig, String bootstrapServers) {}
+
+    private static Optional<FleetTopic> fleetTopic(ClusterConfig config) {
+        return config.serviceSetup()
+                .filter(setup -> setup.settings().plugin().equals(BuiltInStores.KAFKA))
+                .map(setup -> new FleetTopic(setup.settings().pluginConfig(), setup.bootstrapServers()));
+    }
+
+    private Fleet newFleet() {
+        Duration interval = interval(config).orElse(TelemetrySettings.DEFAULT_INTERVAL);
+        return new Fleet(groups, interval, heap.groups(), System::nanoTime);
+    }
+
+    private FleetExchange startFleetExchange(FleetTopic topic) {
         FleetExchange created = new FleetExchange(
                 fleet,
                 telemetry.map(TelemetryFilters::exchange),
                 heap.telemetry(),
                 System::nanoTime,
                 InstantSource.system());
-        config.topologyDescription()
-                .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA))
-                .ifPresent(settings -> created.join(config.name(), settings.pluginConfig(), bootstrapServers()));
+        created.join(name, topic.storeConfig(), topic.bootstrapServers());
         return created;
     }
 
-    private String bootstrapServers() {
-        return config.upstream().bootstrapServers().stream()
-                .map(HostPort::toString)
-                .collect(Collectors.joining(","));
+    private void stopFleetExchange() {
+        fleetExchange.ifPresent(FleetExchange::close);
+        fleetExchange = Optional.empty();
     }
 
-    private <T extends MetricSource> T register(T source) {
-        metrics.add(source);
-        return source;
-    }
-
-    private String storeCondition() {
-        return "store of " + config.name();
-    }
-
-    /** Returns whether these features can continue to run with the changed settings of a cluster. */
-    boolean canServe(ClusterConfig changed) {
-        return changed.name().equals(config.name())
-                && changed.upstream()
-                        .bootstrapServers()
-                        .equals(config.upstream().bootstrapServers())
-                && changed.topologyDescription().equals(config.topologyDescription())
-                && changed.openLineage().equals(config.openLineage())
-                && changed.telemetry().equals(config.telemetry());
-    }
-
-    /** Applies the settings that can change while these features keep running. */
-    void configure(ClusterConfig changed) {
-        store.ifPresent(running -> deployments.configure(changed.topologyChanges()));
-    }
-
-    Feature features() {
-        return features;
-    }
-
-    RelayListener relayListener() {
-        return relayListener;
+    private Applications newApplications() {
+        GroupCatalog catalog = new GroupCatalog(
+                name,
+                groups,
+                descriptions.map(TopologyDescriptionFilters::history), deployments::find,
+                deployments::allowed,
+                summaries,
+                InstantSource.system());
+        LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+        return applications
+                .map(previous -> previous.with(catalog, fleet, live))
+                .orElseGet(() -> new Applications(
+                        catalog, fleet, live, heap.groups(), heap.telemetry(), InstantSource.system()));
     }
 
     Optional<Applications> applications() {
         return applications;
+    }
+
+    /** Replaces the condition of the store in the health checks. */
+    void addTo(Health health) {
+        removeFrom(health);
+        descriptions
+                .flatMap(any -> store.history())
+                .ifPresent(kept -> health.addOptional(
+                        storeCondition(),
+                        () -> kept.isLoaded()
+                                ? Optional.empty()
+                                : Optional.of("The store has not been read completely. Descriptions may be missing.")));
+    }
+
+    void removeFrom(Health health) {
+        health.remove(storeCondition());
+    }
+
+    private String storeCondition() {
+        return "store of " + name;
     }
 
     @Override
@@ -220,9 +260,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /** Closes the plugin. Filters of connections that are still open return errors that clients retry. */
     @Override
     public void close() {
-        health.remove(storeCondition());
-        fleetExchange.close();
+        stopFleetExchange();
         telemetry.ifPresent(TelemetryFilters::close);
-        store.ifPresent(TopologyDescriptionService::close);
+        store.close();
     }
 }

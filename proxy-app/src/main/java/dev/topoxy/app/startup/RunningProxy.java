@@ -5,9 +5,9 @@ import dev.topoxy.app.api.Admin;
 import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
-import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.http.AdminPort;
+import dev.topoxy.app.logging.LogOutput;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.Metrics;
@@ -15,6 +15,7 @@ import dev.topoxy.app.metrics.TlsMetrics;
 import dev.topoxy.app.startup.ProcessSignals.Request;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.DecodeBudget;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.core.server.ProxyServer;
 import dev.topoxy.core.server.RelayHeap;
@@ -22,14 +23,14 @@ import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.application.TopologySummaryCache;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
+import dev.topoxy.filters.description.plugin.ServiceSetup;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,40 +44,26 @@ public final class RunningProxy implements AutoCloseable {
     /** The time between two checks of the configuration file and the heap. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
-    private static final Duration RETRY = Duration.ofSeconds(10);
-
     private final Heap heap = Heap.of(Runtime.getRuntime().maxMemory());
     private final RelayHeap relayHeap =
             new RelayHeap(heap.connections(), new DecodeBudget(heap.requests()), heap.observers());
+    private final Throttle throttle = relayHeap.requests().throttle();
     private final TlsReloader tlsReloader = new TlsReloader();
     private final TopologySummaryCache summaries = new TopologySummaryCache(heap.admin());
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
-    private final List<ClusterFeatures> features = new CopyOnWriteArrayList<>();
+    private volatile List<ClusterFeatures> features = List.of();
     private Optional<Admin> admin = Optional.empty();
     private volatile Optional<ProxyServer> server = Optional.empty();
 
     /** The configuration at startup. Some of its settings apply until the proxy stops. */
     private final ProxyConfig started;
 
-    private ProxyConfig current;
-    private volatile Instant appliedAt = Instant.now();
-
-    /** Whether the last change was rejected. */
-    private volatile boolean rejected;
-
-    /** The errors in the file if the last change was rejected because it is invalid. */
-    private List<String> errors = List.of();
-
-    /** Whether clusters may not work, because the current configuration could not be restored after a failed change. */
-    private boolean incomplete;
-
-    private long lastAttemptNanos;
+    private final Reloader reloader;
 
     private RunningProxy(ProxyConfig config) {
         started = config;
-        current = config;
+        reloader = new Reloader(config, this::change);
     }
 
     /**
@@ -103,13 +90,15 @@ public final class RunningProxy implements AutoCloseable {
 
     private void start() throws IOException, PluginLoadException {
         openJars();
+        throttle.setMaxPausePerMinute(started.gcPausePerMinute());
         // Start this before the relay, which must not accept clients if the proxy then fails to start.
         startAdmin();
-        List<ClusterSettings> clusters = clusters(started);
+        Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(started);
+        startStores(clusters);
         // The API and metrics must be complete before clients can connect.
         addMetrics();
-        serveAdmin(started);
-        server = Optional.of(ProxyServer.start(started.relay(), relayHeap, clusters, tlsReloader));
+        switchTo(clusters);
+        server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
         health.listening();
         Summary.of(started).forEach(log::info);
         Summary.warnings(started).forEach(log::warn);
@@ -149,6 +138,8 @@ public final class RunningProxy implements AutoCloseable {
         metrics.add(out -> {
             out.add(Metric.BUILD, 1, Topoxy.version(), Runtime.version().toString());
             out.add(Metric.DECODE_WAITING, relayHeap.requests().waiting());
+            out.add(Metric.THROTTLING, throttle.isActive() ? 1 : 0);
+            out.add(Metric.LOG_DROPPED, LogOutput.dropped());
         });
         metrics.add(out -> server.ifPresent(relay -> {
             out.add(Metric.DIRECT_MEMORY, relay.directMemory().total());
@@ -158,50 +149,9 @@ public final class RunningProxy implements AutoCloseable {
         }));
         metrics.add(new HeapMetrics(heap));
         metrics.add(new TlsMetrics(tlsReloader, InstantSource.system()));
-        metrics.add(out -> {
-            out.add(Metric.RELOAD_SUCCESSFUL, rejected ? 0 : 1);
-            out.add(Metric.RELOAD_TIME, appliedAt.getEpochSecond());
-        });
+        metrics.add(reloader);
         metrics.add(out -> features.forEach(each -> each.collect(out)));
-        health.addOptional(
-                "configuration",
-                () -> rejected
-                        ? Optional.of("The changed configuration was rejected. The log contains the reason.")
-                        : Optional.empty());
-    }
-
-    private void serveAdmin(ProxyConfig config) {
-        admin.ifPresent(running -> running.serve(
-                config.clusters(),
-                features.stream().flatMap(each -> each.applications().stream()).toList()));
-    }
-
-    /** Returns the settings of all clusters. Starts their filters, unless they are already running. */
-    private List<ClusterSettings> clusters(ProxyConfig config) throws PluginLoadException {
-        List<ClusterSettings> clusters = new ArrayList<>();
-        for (ClusterConfig cluster : config.clusters()) {
-            ClusterFeatures serving = features(cluster);
-            clusters.add(new ClusterSettings(
-                    cluster.name(),
-                    cluster.listen(),
-                    cluster.upstream(),
-                    cluster.maxConnections(),
-                    serving.features(),
-                    serving.relayListener()));
-        }
-        return clusters;
-    }
-
-    private ClusterFeatures features(ClusterConfig cluster) throws PluginLoadException {
-        for (ClusterFeatures running : features) {
-            if (running.canServe(cluster)) {
-                return running;
-            }
-        }
-        ClusterFeatures created =
-                new ClusterFeatures(cluster, heap, started.admin().listen().isPresent(), summaries, health);
-        features.add(created);
-        return created;
+        health.addOptional("configuration", reloader::problem);
     }
 
     /**
@@ -212,120 +162,72 @@ public final class RunningProxy implements AutoCloseable {
         HeapGrowth growth = new HeapGrowth();
         for (Request request = signals.await(INTERVAL); request != Request.STOP; request = signals.await(INTERVAL)) {
             growth.check();
-            if (file.isPresent() && (request == Request.RELOAD || file.get().hasChanged())) {
-                read(file.get(), List.of());
-            } else {
-                file.ifPresent(this::retry);
-            }
+            file.ifPresent(request == Request.RELOAD ? reloader::reload : reloader::check);
         }
         health.draining();
-        server.orElseThrow().drain(current.drain());
+        server.orElseThrow().drain(reloader.current().drain());
     }
 
-    /**
-     * Tries again if the last change has failed, because a file that the configuration names may have appeared, or a
-     * port may be free now.
-     */
-    private void retry(ConfigFile file) {
-        if (System.nanoTime() - lastAttemptNanos < RETRY.toNanos()) {
-            return;
-        }
-        if (incomplete) {
-            restore();
-            lastAttemptNanos = System.nanoTime();
-        } else if (!errors.isEmpty() && file.isUnchanged()) {
-            read(file, errors);
-        }
-    }
-
-    /**
-     * Reads the file and applies it.
-     *
-     * @param logged errors that the log already contains
-     */
-    private void read(ConfigFile file, List<String> logged) {
-        try {
-            file.read().ifPresent(changed -> apply(file, changed));
-        } catch (InvalidConfigException e) {
-            errors = e.errors();
-            if (!errors.equals(logged)) {
-                errors.forEach(log::error);
-                reject(file, "it is invalid");
-            }
-        }
-        lastAttemptNanos = System.nanoTime();
-    }
-
-    private void apply(ConfigFile file, ProxyConfig changed) {
-        errors = List.of();
-        try {
-            change(changed);
-            incomplete = false;
-            logChange(file, changed);
-            current = changed;
-            appliedAt = Instant.now();
-            rejected = false;
-        } catch (IOException | PluginLoadException e) {
-            reject(file, String.valueOf(e.getMessage()));
-            restore();
-        } catch (RuntimeException e) {
-            log.error("Unexpected error", e);
-            reject(file, String.valueOf(e));
-            restore();
-        }
-    }
-
-    private void reject(ConfigFile file, String reason) {
-        rejected = true;
-        log.error("Rejected the changed configuration {}: {}. The previous configuration stays in use", file, reason);
-    }
-
-    private void logChange(ConfigFile file, ProxyConfig changed) {
-        log.info("Applied the configuration {}", file);
-        changed.clusters().stream()
-                .filter(cluster -> !current.clusters().contains(cluster))
-                .forEach(cluster -> log.info(Summary.of(cluster)));
-        current.clusters().stream()
-                .filter(cluster -> changed.clusters().stream()
-                        .noneMatch(each -> each.name().equals(cluster.name())))
-                .forEach(cluster -> log.info("cluster '{}': removed", cluster.name()));
-        Summary.warnings(changed).forEach(log::warn);
-        List<String> later = changed.restartSettings(started);
-        if (!later.isEmpty()) {
-            log.warn("Restart the proxy to apply the changes to {}", String.join(", ", later));
-        }
-    }
-
-    /**
-     * Replaces the clusters whose settings differ. The plugin of a changed cluster is closed before the new one starts,
-     * because both may need the same directory or port.
-     */
+    /** Prepares all that can fail, and then switches. The stores come last, because only they cannot run side by side. */
     private void change(ProxyConfig next) throws IOException, PluginLoadException {
-        List<ClusterFeatures> unused = features.stream()
-                .filter(running -> next.clusters().stream().noneMatch(running::canServe))
+        Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(next);
+        try (ProxyServer.Update update = server.orElseThrow()
+                .prepare(relaySettings(clusters), next.relay().limits())) {
+            startStores(clusters);
+            switchTo(clusters);
+            update.commit(next.drain().deadline());
+        }
+        throttle.setMaxPausePerMinute(next.gcPausePerMinute());
+    }
+
+    /** Returns the running or new features of each cluster, in the order of the configuration. */
+    private Map<ClusterFeatures, ClusterConfig> featuresFor(ProxyConfig config) {
+        Map<ClusterFeatures, ClusterConfig> clusters = new LinkedHashMap<>();
+        for (ClusterConfig cluster : config.clusters()) {
+            ClusterFeatures serving = features.stream()
+                    .filter(running -> running.isFor(cluster))
+                    .findFirst()
+                    .orElseGet(() -> new ClusterFeatures(cluster, heap, admin.isPresent(), summaries));
+            clusters.put(serving, cluster);
+        }
+        return clusters;
+    }
+
+    private static List<ClusterSettings> relaySettings(Map<ClusterFeatures, ClusterConfig> clusters) {
+        return clusters.entrySet().stream()
+                .map(cluster -> cluster.getKey().relaySettings(cluster.getValue()))
                 .toList();
-        features.removeAll(unused);
-        unused.forEach(ClusterFeatures::close);
-        server.orElseThrow()
-                .update(clusters(next), next.relay().limits(), next.drain().deadline());
-        serveAdmin(next);
-        for (ClusterConfig cluster : next.clusters()) {
-            features(cluster).configure(cluster);
+    }
+
+    /** Starts the stores and plugins whose settings are new. If one fails, closes those of the new clusters again. */
+    private void startStores(Map<ClusterFeatures, ClusterConfig> clusters) throws PluginLoadException {
+        for (ClusterFeatures running : features) {
+            running.store().release(Optional.ofNullable(clusters.get(running)).flatMap(ClusterConfig::serviceSetup));
+        }
+        try {
+            for (Map.Entry<ClusterFeatures, ClusterConfig> cluster : clusters.entrySet()) {
+                Optional<ServiceSetup> setup = cluster.getValue().serviceSetup();
+                if (setup.isPresent()) {
+                    cluster.getKey().store().start(setup.get());
+                }
+            }
+        } catch (PluginLoadException | RuntimeException e) {
+            clusters.keySet().stream().filter(each -> !features.contains(each)).forEach(ClusterFeatures::close);
+            throw e;
         }
     }
 
-    /** Starts plugins with their previous settings again after a change has failed. */
-    private void restore() {
-        try {
-            change(current);
-            incomplete = false;
-        } catch (IOException | PluginLoadException | RuntimeException e) {
-            incomplete = true;
-            log.error(
-                    "Cannot restore the previous configuration: {}. Trying again in {} s",
-                    e.getMessage(),
-                    RETRY.toSeconds());
-        }
+    private void switchTo(Map<ClusterFeatures, ClusterConfig> clusters) {
+        List<ClusterFeatures> removed =
+                features.stream().filter(each -> !clusters.containsKey(each)).toList();
+        features = List.copyOf(clusters.keySet());
+        removed.forEach(each -> each.removeFrom(health));
+        removed.forEach(ClusterFeatures::close);
+        clusters.forEach(ClusterFeatures::configure);
+        features.forEach(each -> each.addTo(health));
+        admin.ifPresent(running -> running.serve(
+                List.copyOf(clusters.values()),
+                features.stream().flatMap(each -> each.applications().stream()).toList()));
     }
 
     /**

@@ -57,6 +57,8 @@ class MetricsReferenceTest {
     private static void otherMetrics(Samples out) {
         out.add(Metric.BUILD, 1, "1.0", "17");
         out.add(Metric.READY, 1);
+        out.add(Metric.THROTTLING, 0);
+        out.add(Metric.LOG_DROPPED, 0);
         out.add(Metric.RELOAD_SUCCESSFUL, 1);
         out.add(Metric.RELOAD_TIME, 1);
         out.add(Metric.TLS_EXPIRY, 1, "cluster main: tls");

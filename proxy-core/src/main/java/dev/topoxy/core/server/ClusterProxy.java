@@ -112,12 +112,13 @@ final class ClusterProxy {
     void reopen(ServerBootstrap template) {
         try {
             bind(template, List.of());
+            takeOver();
         } catch (BindFailedException e) {
             log.error("{}. Then restart the proxy.", e.getMessage());
         }
     }
 
-    /** Accepts the connections of the sockets that other clusters used before. */
+    /** Starts to accept connections, also on the sockets that other clusters used before. */
     void takeOver() {
         listeners.takeOver();
     }

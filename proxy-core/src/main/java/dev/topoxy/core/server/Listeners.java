@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,12 @@ final class Listeners implements AutoCloseable {
                         cannotListen(port) + "the host is unknown: set listen to an address of this machine", null);
             }
             Listener listener = new Listener(port, this);
-            binding.put(listener, template.clone().childHandler(listener).bind(socket));
+            binding.put(
+                    listener,
+                    template.clone()
+                            .option(ChannelOption.AUTO_READ, false)
+                            .childHandler(listener)
+                            .bind(socket));
         }
         Map<Integer, Throwable> failures = new LinkedHashMap<>();
         binding.forEach((listener, future) -> {
@@ -120,9 +126,12 @@ final class Listeners implements AutoCloseable {
         return "cluster " + cluster + ": cannot listen on " + new HostPort(host, port) + ": ";
     }
 
-    /** Receives the connections of the inherited sockets from now on. */
+    /** Receives the connections of all sockets from now on. Until then, those of new sockets wait in the backlog. */
     void takeOver() {
-        listeners.values().forEach(listener -> listener.owner = this);
+        for (Listener listener : listeners.values()) {
+            listener.owner = this;
+            listener.socket.ifPresent(socket -> socket.config().setAutoRead(true));
+        }
         inheritable.clear();
     }
 

@@ -89,7 +89,7 @@ public final class ProxyServer implements AutoCloseable {
         ProxyServer server = new ProxyServer(relay, heap, reloader);
         server.directMemory.onLow(new LoadShedding(server::sessions, server.directMemory)::shed);
         try {
-            server.update(clusters, relay.limits(), Duration.ZERO);
+            server.prepare(clusters, relay.limits()).commit(Duration.ZERO);
             return server;
         } catch (BindFailedException | TlsFileException | UpstreamException | RuntimeException e) {
             server.close();
@@ -98,22 +98,41 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     /**
-     * Replaces the clusters. Clusters with the same settings are not affected; only their limits may differ. The others
-     * stop accepting connections, and their existing connections are closed gracefully in the background. Nothing
-     * changes if this method throws an exception. Must be called by one thread at a time.
+     * Prepares a replacement of the clusters: loads keys, logs in and binds ports. Clients notice nothing until the
+     * update is committed. Only one update may be open at a time.
      *
      * @param limits limits for new connections
-     * @param deadline time that the connections of removed clusters have to finish
      * @throws BindFailedException if a listener cannot be bound
      * @throws UpstreamException if the proxy cannot get a token for its login to the brokers
      * @throws TlsFileException if a key file cannot be used
      */
-    public void update(List<ClusterSettings> settings, ClientLimits limits, Duration deadline)
+    public Update prepare(List<ClusterSettings> settings, ClientLimits limits)
             throws BindFailedException, TlsFileException, UpstreamException {
-        List<ClusterProxy> next = new ArrayList<>();
-        List<ClusterProxy> added = new ArrayList<>();
-        List<ClusterProxy> removed = new ArrayList<>(clusters);
+        Update update = new Update(settings, limits);
         try {
+            update.prepare();
+            return update;
+        } catch (BindFailedException | TlsFileException | UpstreamException | RuntimeException e) {
+            update.close();
+            throw e;
+        }
+    }
+
+    /** A prepared replacement of the clusters. Closing it without a commit leaves everything as it was. */
+    public final class Update implements AutoCloseable {
+        private final List<ClusterSettings> settings;
+        private final ClientLimits limits;
+        private final List<ClusterProxy> next = new ArrayList<>();
+        private final List<ClusterProxy> added = new ArrayList<>();
+        private final List<ClusterProxy> removed = new ArrayList<>(clusters);
+        private boolean committed;
+
+        private Update(List<ClusterSettings> settings, ClientLimits limits) {
+            this.settings = settings;
+            this.limits = limits;
+        }
+
+        private void prepare() throws BindFailedException, TlsFileException, UpstreamException {
             for (ClusterSettings cluster : settings) {
                 Optional<ClusterProxy> running = clusters.stream()
                         .filter(each -> each.settings().isCompatibleWith(cluster))
@@ -131,22 +150,36 @@ public final class ProxyServer implements AutoCloseable {
             for (ClusterProxy each : added) {
                 each.bind(listeners, removed);
             }
-        } catch (BindFailedException | TlsFileException | UpstreamException | RuntimeException e) {
-            added.forEach(each -> each.stopAccepting(RECONFIGURED));
-            added.forEach(this::close);
-            removed.forEach(each -> each.reopen(listeners));
-            throw e;
         }
-        added.forEach(ClusterProxy::takeOver);
-        clusters = next;
-        for (int i = 0; i < next.size(); i++) {
-            next.get(i).setLimits(settings.get(i).maxConnections(), limits);
+
+        /**
+         * Switches to the new clusters. Those with the same settings are not affected; only their limits may differ. The
+         * others stop accepting connections, and their existing connections are closed gracefully in the background.
+         *
+         * @param deadline time that the connections of removed clusters have to finish
+         */
+        public void commit(Duration deadline) {
+            committed = true;
+            clusters = next;
+            for (int i = 0; i < next.size(); i++) {
+                next.get(i).setLimits(settings.get(i).maxConnections(), limits);
+            }
+            quota.setLimits(limits);
+            aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
+            added.forEach(ClusterProxy::takeOver);
+            if (!removed.isEmpty()) {
+                removed.forEach(each -> each.stopAccepting(RECONFIGURED));
+                background.execute(() -> drain(removed, deadline));
+            }
         }
-        quota.setLimits(limits);
-        aggregationBudget.setTotal(limits.queuedMaxRequestBytes());
-        if (!removed.isEmpty()) {
-            removed.forEach(each -> each.stopAccepting(RECONFIGURED));
-            background.execute(() -> drain(removed, deadline));
+
+        @Override
+        public void close() {
+            if (!committed) {
+                added.forEach(each -> each.stopAccepting(RECONFIGURED));
+                added.forEach(ProxyServer.this::close);
+                removed.forEach(each -> each.reopen(listeners));
+            }
         }
     }
 

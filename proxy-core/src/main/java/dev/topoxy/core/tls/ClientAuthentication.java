@@ -2,7 +2,7 @@ package dev.topoxy.core.tls;
 
 import io.netty.handler.ssl.ClientAuth;
 
-/** Whether clients must present a certificate; Kafka's {@code ssl.client.auth}. */
+/** Whether clients must present a certificate; Kafka's {@code ssl.client.auth}. The strictest is last. */
 public enum ClientAuthentication {
     NONE(ClientAuth.NONE),
     REQUESTED(ClientAuth.OPTIONAL),

@@ -99,7 +99,7 @@ class ChangedClustersTest {
             assertThat(serves(kept)).isTrue();
             assertThat(serves(removed)).isTrue();
 
-            proxy.update(List.of(cluster("kept", first, 0)), TestProxy.LIMITS, DEADLINE);
+            proxy.prepare(List.of(cluster("kept", first, 0)), TestProxy.LIMITS).commit(DEADLINE);
 
             assertThat(removed.ended()).isTrue();
             assertThat(serves(kept)).isTrue();
@@ -124,14 +124,15 @@ class ChangedClustersTest {
             });
             clients.start();
             for (int i = 0; i < 50; i++) {
-                proxy.update(List.of(cluster("main", i % 2 == 0 ? second : first, 0)), TestProxy.LIMITS, DEADLINE);
+                proxy.prepare(List.of(cluster("main", i % 2 == 0 ? second : first, 0)), TestProxy.LIMITS)
+                        .commit(DEADLINE);
             }
             done.set(true);
             clients.join();
             assertThat(refused).hasValue(0);
 
             int before = second.accepted();
-            proxy.update(List.of(cluster("main", second, 0)), TestProxy.LIMITS, DEADLINE);
+            proxy.prepare(List.of(cluster("main", second, 0)), TestProxy.LIMITS).commit(DEADLINE);
             try (Wire client = Wire.to(ports.get(0))) {
                 assertThat(serves(client)).isTrue();
             }
@@ -147,8 +148,9 @@ class ChangedClustersTest {
             assertThat(other.isBound()).isTrue();
             assertThat(serves(client)).isTrue();
 
-            assertThatThrownBy(() -> proxy.update(
-                            List.of(cluster("main", second, 0), cluster("new", first, 2)), TestProxy.LIMITS, DEADLINE))
+            assertThatThrownBy(() -> proxy.prepare(
+                                    List.of(cluster("main", second, 0), cluster("new", first, 2)), TestProxy.LIMITS)
+                            .commit(DEADLINE))
                     .isInstanceOf(BindFailedException.class)
                     .hasMessageContaining("127.0.0.1:" + ports.get(3));
 
@@ -189,7 +191,8 @@ class ChangedClustersTest {
                 one.listener());
         try (ProxyServer proxy = start(both)) {
             for (String host : List.of("0.0.0.0", "127.0.0.1")) {
-                proxy.update(List.of(one, listeningOn(host, other)), TestProxy.LIMITS, DEADLINE);
+                proxy.prepare(List.of(one, listeningOn(host, other)), TestProxy.LIMITS)
+                        .commit(DEADLINE);
                 for (int port : ports) {
                     awaitServed(port);
                 }
@@ -204,7 +207,7 @@ class ChangedClustersTest {
             for (int i = 0; i < 3; i++) {
                 removed.add(new WeakReference<>(served(proxy)));
             }
-            proxy.update(List.of(), TestProxy.LIMITS, DEADLINE);
+            proxy.prepare(List.of(), TestProxy.LIMITS).commit(DEADLINE);
             await().until(() -> {
                 System.gc();
                 return removed.stream().allMatch(each -> each.get() == null);
@@ -218,7 +221,7 @@ class ChangedClustersTest {
         List<Filter<?, ?>> filters = new ArrayList<>();
         ClusterSettings cluster =
                 TestProxy.cluster("main", List.of(first.address()), ports, connection -> List.copyOf(filters));
-        proxy.update(List.of(cluster), TestProxy.LIMITS, DEADLINE);
+        proxy.prepare(List.of(cluster), TestProxy.LIMITS).commit(DEADLINE);
         try (Wire client = Wire.to(ports.get(0))) {
             assertThat(serves(client)).isTrue();
         }
@@ -232,12 +235,30 @@ class ChangedClustersTest {
             assertThat(serves(client)).isTrue();
             ClientLimits limits = new ClientLimits(
                     TestProxy.MAX_REQUEST_BYTES, 1, 0, 64 << 20, 1000, Duration.ofSeconds(30), Duration.ZERO);
-            proxy.update(List.of(cluster("main", first, 0)), limits, DEADLINE);
+            proxy.prepare(List.of(cluster("main", first, 0)), limits).commit(DEADLINE);
 
             try (Wire next = Wire.to(ports.get(0))) {
                 assertThat(next.ended()).isTrue();
             }
             assertThat(serves(client)).isTrue();
+        }
+    }
+
+    @Test
+    void an_update_that_is_not_committed_changes_nothing() throws Exception {
+        try (ProxyServer proxy = start(cluster("main", first, 0));
+                Wire client = Wire.to(ports.get(0))) {
+            assertThat(serves(client)).isTrue();
+            try (ProxyServer.Update update = proxy.prepare(
+                            List.of(cluster("main", second, 0), cluster("new", second, 2)), TestProxy.LIMITS);
+                    Wire early = Wire.to(ports.get(2))) {
+                early.send(Frames.opaqueRequest(Frames.UNKNOWN_API, 0, 7, 1));
+                awaitServed(ports.get(0));
+            }
+
+            assertThat(serves(client)).isTrue();
+            assertThat(second.accepted()).isZero();
+            assertThatThrownBy(() -> Wire.to(ports.get(2))).isInstanceOf(IOException.class);
         }
     }
 }

@@ -77,6 +77,24 @@ public final class Applications {
             HeapShare groupsShare,
             HeapShare telemetryShare,
             InstantSource clock) {
+        this(
+                groups,
+                fleet,
+                metrics,
+                groupsShare,
+                telemetryShare,
+                clock,
+                new BoundedMap<>(groupsShare, EXPIRY, System::nanoTime));
+    }
+
+    private Applications(
+            GroupCatalog groups,
+            Fleet fleet,
+            LiveMetrics metrics,
+            HeapShare groupsShare,
+            HeapShare telemetryShare,
+            InstantSource clock,
+            BoundedMap<String, ProblemHistory> problems) {
         this.groups = groups;
         this.sizes = new DescriptionSizes(groups);
         this.fleet = fleet;
@@ -84,7 +102,12 @@ public final class Applications {
         this.clock = clock;
         this.groupsShare = groupsShare;
         this.telemetryShare = telemetryShare;
-        this.problems = new BoundedMap<>(groupsShare, EXPIRY, System::nanoTime);
+        this.problems = problems;
+    }
+
+    /** Returns the same applications with other sources. Their problems are kept. */
+    public Applications with(GroupCatalog groups, Fleet fleet, LiveMetrics metrics) {
+        return new Applications(groups, fleet, metrics, groupsShare, telemetryShare, clock, problems);
     }
 
     /** Returns the stored descriptions of the cluster. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
@@ -31,18 +32,18 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     /** A request begins with the id of the client instance, which has 16 bytes. */
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
-    private final Subscription subscription;
+    private final Supplier<Subscription> subscription;
     private final ReportAuthorizer authorizer;
     private final MetricsCollector collector;
-    private final Optional<OtlpForwarder> forwarder;
+    private final Supplier<Optional<OtlpForwarder>> forwarder;
     private final TelemetryListener listener;
 
     PushTelemetryFilter(
             ClientConnection connection,
-            Subscription subscription,
+            Supplier<Subscription> subscription,
             ReportAuthorizer authorizer,
             MetricsCollector collector,
-            Optional<OtlpForwarder> forwarder,
+            Supplier<Optional<OtlpForwarder>> forwarder,
             TelemetryListener listener) {
         super(connection);
         this.subscription = subscription;
@@ -76,7 +77,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
      * at once, and continues. It logs that, so this must not happen after each push.
      */
     private PushTelemetryResponseData response(int subscriptionId) {
-        boolean isCurrent = subscriptionId == subscription.id();
+        boolean isCurrent = subscriptionId == subscription.get().id();
         return new PushTelemetryResponseData()
                 .setErrorCode((isCurrent ? Errors.NONE : Errors.UNKNOWN_SUBSCRIPTION_ID).code());
     }
@@ -111,7 +112,8 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     }
 
     private void forward(Payload payload, PushedMetrics.Sender sender, Uuid instanceId, Call call) {
-        if (forwarder.isEmpty()) {
+        Optional<OtlpForwarder> current = forwarder.get();
+        if (current.isEmpty()) {
             return;
         }
         Map<String, String> attributes = Map.of(
@@ -121,7 +123,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
                 "service.instance.id", instanceId.toString(),
                 "messaging.client.id", clientId(call),
                 "kafka.cluster.name", call.connection().clusterName());
-        forwarder.get().submit(payload, attributes);
+        current.get().submit(payload, attributes);
     }
 
     private static String clientId(Call call) {

@@ -3,6 +3,7 @@ package dev.topoxy.filters.telemetry;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
@@ -12,9 +13,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class SubscriptionFilter
         extends TelemetryFilter<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
 
-    private final Subscription subscription;
+    private final Supplier<Subscription> subscription;
 
-    SubscriptionFilter(ClientConnection connection, Subscription subscription) {
+    SubscriptionFilter(ClientConnection connection, Supplier<Subscription> subscription) {
         super(connection);
         this.subscription = subscription;
     }
@@ -29,6 +30,6 @@ final class SubscriptionFilter
             GetTelemetrySubscriptionsRequestData request, Call call) {
         // Java clients fail if the id is missing, even if they have sent it.
         Uuid id = request.clientInstanceId().equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : request.clientInstanceId();
-        return CompletableFuture.completedFuture(subscription.response(id));
+        return CompletableFuture.completedFuture(subscription.get().response(id));
     }
 }

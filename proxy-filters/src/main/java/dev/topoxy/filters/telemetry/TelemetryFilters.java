@@ -20,13 +20,18 @@ public final class TelemetryFilters implements AutoCloseable {
     /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */
     private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
 
-    private final Subscription subscription;
+    private final String clusterName;
+    private final HeapShare metricsShare;
     private final MetricsTable table;
     private final MetricsCollector collector;
-    private final Optional<OtlpForwarder> forwarder;
+
     private final TelemetryListener listener;
     private final HeapShare groupsShare;
     private final VerifiedClients clients;
+
+    private Optional<OtlpSettings> otlp = Optional.empty();
+    private volatile Optional<OtlpForwarder> forwarder = Optional.empty();
+    private volatile Subscription subscription;
 
     /**
      * Creates the filters of a cluster that has no metrics yet.
@@ -40,6 +45,8 @@ public final class TelemetryFilters implements AutoCloseable {
             HeapShare metricsShare,
             HeapShare groupsShare,
             TelemetryListener listener) {
+        this.clusterName = clusterName;
+        this.metricsShare = metricsShare;
         this.groupsShare = groupsShare;
         this.clients = new VerifiedClients(settings.interval(), groupsShare, System::nanoTime);
         this.listener = listener;
@@ -47,8 +54,23 @@ public final class TelemetryFilters implements AutoCloseable {
         this.table = new MetricsTable(settings.interval(), metricsShare, System::nanoTime);
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
         this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener);
-        this.forwarder = settings.otlp()
-                .map(otlp -> new OtlpForwarder(clusterName, otlp, HttpWorker.RETRY_BACKOFF, metricsShare, listener));
+        forwardTo(settings.otlp());
+    }
+
+    /** Applies changed settings with the same interval. The metrics are kept. Must be called by one thread at a time. */
+    public void configure(TelemetrySettings changed) {
+        subscription = new Subscription(changed);
+        forwardTo(changed.otlp());
+    }
+
+    private void forwardTo(Optional<OtlpSettings> target) {
+        if (!target.equals(otlp)) {
+            Optional<OtlpForwarder> previous = forwarder;
+            forwarder = target.map(
+                    each -> new OtlpForwarder(clusterName, each, HttpWorker.RETRY_BACKOFF, metricsShare, listener));
+            otlp = target;
+            previous.ifPresent(OtlpForwarder::close);
+        }
     }
 
     /**
@@ -63,8 +85,9 @@ public final class TelemetryFilters implements AutoCloseable {
             @Override
             public List<Filter<?, ?>> filters(ClientConnection connection) {
                 return List.of(
-                        new SubscriptionFilter(connection, subscription),
-                        new PushTelemetryFilter(connection, subscription, authorizer, collector, forwarder, listener));
+                        new SubscriptionFilter(connection, () -> subscription),
+                        new PushTelemetryFilter(
+                                connection, () -> subscription, authorizer, collector, () -> forwarder, listener));
             }
 
             @Override

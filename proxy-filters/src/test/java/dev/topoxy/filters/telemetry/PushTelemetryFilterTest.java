@@ -63,8 +63,9 @@ class PushTelemetryFilterTest {
         @Override
         public List<Filter<?, ?>> filters(ClientConnection client) {
             return List.of(
-                    new SubscriptionFilter(client, subscription),
-                    new PushTelemetryFilter(client, subscription, authorizer, collector, Optional.empty(), listener));
+                    new SubscriptionFilter(client, () -> subscription),
+                    new PushTelemetryFilter(
+                            client, () -> subscription, authorizer, collector, Optional::empty, listener));
         }
 
         @Override

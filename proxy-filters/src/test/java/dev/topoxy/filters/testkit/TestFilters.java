@@ -14,9 +14,8 @@ import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
-import dev.topoxy.filters.description.plugin.DescriptionServices;
-import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
+import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -65,16 +64,7 @@ public final class TestFilters implements Feature, AutoCloseable {
     /** Starts the store or plugin that the settings name, and creates the filters for it. */
     public static TestFilters open(TopologyDescriptionSettings settings, Optional<OpenLineageSettings> lineage)
             throws PluginLoadException {
-        return new TestFilters(
-                DescriptionServices.open(
-                        "main",
-                        "",
-                        settings,
-                        lineage,
-                        PluginListener.NONE,
-                        HeapShare.unlimited(),
-                        HeapShare.unlimited()),
-                settings);
+        return new TestFilters(TestServices.open(new ServiceSetup("", settings, lineage)), settings);
     }
 
     @Override

@@ -2,19 +2,24 @@ package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.plugin.DescriptionServices;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
-import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.plugin.ServiceSetup;
 import java.util.Optional;
 
-/** Starts stores and plugins without a data catalog or a limit for the heap. */
+/** Starts stores and plugins without a limit for the heap. */
 public final class TestServices {
 
     private TestServices() {}
 
-    public static TopologyDescriptionService open(TopologyDescriptionSettings settings) throws PluginLoadException {
-        return DescriptionServices.open(
-                "c", "", settings, Optional.empty(), PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
+    public static ReloadableService open(TopologyDescriptionSettings settings) throws PluginLoadException {
+        return open(new ServiceSetup("", settings, Optional.empty()));
+    }
+
+    public static ReloadableService open(ServiceSetup setup) throws PluginLoadException {
+        var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
+        service.start(setup);
+        return service;
     }
 }

@@ -189,6 +189,12 @@ abstract class AbstractDescriptionService implements TopologyDescriptionService 
         deletions.compute(groupId, last -> last == deletion ? null : last);
     }
 
+    /** Fails all pending calls, and leaves the plugin open for another service. */
+    final void stop() {
+        calls.stop();
+        lineage.ifPresent(LineageExporter::close);
+    }
+
     @Override
     public final void close() {
         calls.close();

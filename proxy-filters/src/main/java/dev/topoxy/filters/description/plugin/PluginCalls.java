@@ -252,12 +252,17 @@ final class PluginCalls implements AutoCloseable {
         return closed;
     }
 
-    /** Fails all pending calls, interrupts the threads, and closes the plugin. */
-    @Override
-    public void close() {
+    /** Fails all pending calls and interrupts the threads. */
+    void stop() {
         closed = true;
         pool.shutdownNow();
         aborts.forEach(Runnable::run);
+    }
+
+    /** Stops the calls and closes the plugin. */
+    @Override
+    public void close() {
+        stop();
         plugin.close(timeout);
     }
 

@@ -1,6 +1,6 @@
 /**
  * Connects the filters to a built-in store or a plugin, and isolates the proxy from its failures and delays. The filters
- * only see {@code TopologyDescriptionService}. Start at {@code DescriptionServices}, which chooses the implementation.
+ * only see {@code TopologyDescriptionService}. Start at {@code ReloadableService}, which chooses the implementation.
  */
 @NullMarked
 package dev.topoxy.filters.description.plugin;

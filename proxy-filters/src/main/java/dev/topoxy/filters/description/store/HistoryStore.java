@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Uuid;
@@ -73,6 +74,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final SummaryIndex index;
     private final Backlog backlog;
     private final SerialExecutor turns = new SerialExecutor();
+    private final AtomicInteger configurations = new AtomicInteger();
     private final Executor sweeps = onDemand("topology-store");
     private final Executor rejections = onDemand("rejected-versions");
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
@@ -108,7 +110,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     public void configure(Map<String, ?> configs) {
         limits = new HistoryLimits(new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY));
         settings = StoreSettings.of(configs);
-        sweepLater();
+        sweepLater(configurations.incrementAndGet());
     }
 
     public final StoreSettings settings() {
@@ -350,11 +352,12 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                 () -> turns.submit(groupId, () -> ready().thenCompose(any -> operation.get())));
     }
 
-    private void sweepLater() {
+    /** Sweeps regularly, until the store is closed or configured again. */
+    private void sweepLater(int configuration) {
         CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS, sweeps)
                 .execute(() -> {
-                    if (!closed) {
-                        sweepLater();
+                    if (!closed && configuration == configurations.get()) {
+                        sweepLater(configuration);
                         sweep();
                     }
                 });

@@ -33,53 +33,53 @@ class PluginLoaderTest {
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
 
     private static final String PLUGIN_TEMPLATE = """
-            package acme;
-            import dev.topoxy.plugin.*;
-            import java.util.*;
-            import java.util.concurrent.*;
-            import org.apache.kafka.common.*;
-            import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-            import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-            public %s class OwnPlugin implements StreamsGroupTopologyDescriptionPlugin {
-                %s
-                public void configure(Map<String, ?> configs) { %s }
-                public boolean requiresTopologyPush(AuthorizableRequestContext c, String g, Uuid id) { return true; }
-                public CompletableFuture<Void> setTopology(
-                        AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext c, String g) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                public CompletableFuture<StreamsGroupTopologyDescription> getTopology(
-                        AuthorizableRequestContext c, String g, Uuid id) {
-                    return CompletableFuture.failedFuture(new IllegalStateException(%s));
-                }
-                public void close() {}
+        package acme;
+        import dev.topoxy.plugin.*;
+        import java.util.*;
+        import java.util.concurrent.*;
+        import org.apache.kafka.common.*;
+        import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+        import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+        public %s class OwnPlugin implements StreamsGroupTopologyDescriptionPlugin {
+            %s
+            public void configure(Map<String, ?> configs) { %s }
+            public boolean requiresTopologyPush(AuthorizableRequestContext c, String g, Uuid id) { return true; }
+            public CompletableFuture<Void> setTopology(
+                    AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
+                return CompletableFuture.completedFuture(null);
             }
-            """;
+            public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext c, String g) {
+                return CompletableFuture.completedFuture(null);
+            }
+            public CompletableFuture<StreamsGroupTopologyDescription> getTopology(
+                    AuthorizableRequestContext c, String g, Uuid id) {
+                return CompletableFuture.failedFuture(new IllegalStateException(%s));
+            }
+            public void close() {}
+        }
+        """;
 
     private static final String RELEASED = """
-            package acme;
-            import java.util.*;
-            import java.util.concurrent.*;
-            import org.apache.kafka.coordinator.group.api.streams.*;
-            public class ReleasedPlugin implements StreamsGroupTopologyDescriptionPlugin {
-                private final Map<String, StreamsGroupTopologyDescription> stored = new ConcurrentHashMap<>();
-                public void configure(Map<String, ?> configs) {}
-                public CompletableFuture<Void> setTopology(String g, int e, StreamsGroupTopologyDescription d) {
-                    stored.put(g + e, d);
-                    return CompletableFuture.completedFuture(null);
-                }
-                public CompletableFuture<Void> deleteTopology(String g) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                public CompletableFuture<StreamsGroupTopologyDescription> getTopology(String g, int e) {
-                    return CompletableFuture.completedFuture(stored.get(g + e));
-                }
-                public void close() {}
+        package acme;
+        import java.util.*;
+        import java.util.concurrent.*;
+        import org.apache.kafka.coordinator.group.api.streams.*;
+        public class ReleasedPlugin implements StreamsGroupTopologyDescriptionPlugin {
+            private final Map<String, StreamsGroupTopologyDescription> stored = new ConcurrentHashMap<>();
+            public void configure(Map<String, ?> configs) {}
+            public CompletableFuture<Void> setTopology(String g, int e, StreamsGroupTopologyDescription d) {
+                stored.put(g + e, d);
+                return CompletableFuture.completedFuture(null);
             }
-            """;
+            public CompletableFuture<Void> deleteTopology(String g) {
+                return CompletableFuture.completedFuture(null);
+            }
+            public CompletableFuture<StreamsGroupTopologyDescription> getTopology(String g, int e) {
+                return CompletableFuture.completedFuture(stored.get(g + e));
+            }
+            public void close() {}
+        }
+        """;
 
     @TempDir
     private Path temporary;
@@ -113,7 +113,7 @@ class PluginLoaderTest {
                 DescribeTopics.GROUP);
     }
 
-    private TopologyDescriptionService create(String plugin) throws PluginLoadException {
+    private ReloadableService create(String plugin) throws PluginLoadException {
         return TestServices.open(settings(plugin, Optional.of(plugins)));
     }
 
@@ -141,7 +141,7 @@ class PluginLoaderTest {
                 pluginSource("private Map<String, ?> seen;", "seen = configs;", "\"configured \" + seen"),
                 "own.jar");
         try (var service = create("acme.OwnPlugin")) {
-            assertThat(service).isInstanceOf(PluginService.class);
+            assertThat(service.current()).isInstanceOf(PluginService.class);
             assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
                     .isTrue();
             assertThat(response(service)).isEqualTo("configured {url=x}");
@@ -166,7 +166,7 @@ class PluginLoaderTest {
     void a_plugin_with_the_interface_of_kafka_is_loaded_with_an_adapter() throws Exception {
         jar("acme.ReleasedPlugin", RELEASED, "released.jar");
         try (var service = create("acme.ReleasedPlugin")) {
-            assertThat(service).isInstanceOf(KafkaPluginService.class);
+            assertThat(service.current()).isInstanceOf(KafkaPluginService.class);
             var description = Descriptions.withProcessor("p");
             service.setTopology(TestClient.ALICE, VERSION, description).join();
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).contains(description);
@@ -176,28 +176,28 @@ class PluginLoaderTest {
     @Test
     void a_plugin_can_extend_TopologyDescriptionStore() throws Exception {
         jar("acme.Shelf", """
-                package acme;
-                import dev.topoxy.plugin.TopologyDescriptionStore;
-                import java.util.concurrent.*;
-                import org.apache.kafka.common.Uuid;
-                import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-                import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
-                public class Shelf extends TopologyDescriptionStore {
-                    private volatile StreamsGroupTopologyDescription stored;
-                    protected CompletableFuture<Void> store(
-                            AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
-                        stored = d;
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    protected CompletableFuture<StreamsGroupTopologyDescription> load(String g, Uuid id) {
-                        return CompletableFuture.completedFuture(stored);
-                    }
-                    protected CompletableFuture<Void> remove(String g) {
-                        stored = null;
-                        return CompletableFuture.completedFuture(null);
-                    }
+            package acme;
+            import dev.topoxy.plugin.TopologyDescriptionStore;
+            import java.util.concurrent.*;
+            import org.apache.kafka.common.Uuid;
+            import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+            import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+            public class Shelf extends TopologyDescriptionStore {
+                private volatile StreamsGroupTopologyDescription stored;
+                protected CompletableFuture<Void> store(
+                        AuthorizableRequestContext c, String g, Uuid id, StreamsGroupTopologyDescription d) {
+                    stored = d;
+                    return CompletableFuture.completedFuture(null);
                 }
-                """, "shelf.jar");
+                protected CompletableFuture<StreamsGroupTopologyDescription> load(String g, Uuid id) {
+                    return CompletableFuture.completedFuture(stored);
+                }
+                protected CompletableFuture<Void> remove(String g) {
+                    stored = null;
+                    return CompletableFuture.completedFuture(null);
+                }
+            }
+            """, "shelf.jar");
         try (var service = create("acme.Shelf")) {
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, false));
@@ -213,16 +213,16 @@ class PluginLoaderTest {
     void plugins_can_use_different_versions_of_a_library() throws Exception {
         String result = "acme.Library.VERSION + isolated()";
         String isolated = """
-                private static String isolated() {
-                    try {
-                        Class.forName("ch.qos.logback.classic.Logger");
-                        return " sees the product";
-                    } catch (ClassNotFoundException e) {
-                        boolean context = Thread.currentThread().getContextClassLoader() == OwnPlugin.class.getClassLoader();
-                        return context ? " alone" : " without context";
-                    }
+            private static String isolated() {
+                try {
+                    Class.forName("ch.qos.logback.classic.Logger");
+                    return " sees the product";
+                } catch (ClassNotFoundException e) {
+                    boolean context = Thread.currentThread().getContextClassLoader() == OwnPlugin.class.getClassLoader();
+                    return context ? " alone" : " without context";
                 }
-                """;
+            }
+            """;
         for (String version : new String[] {"1", "2"}) {
             Path directory = plugins.resolve("v" + version);
             Path library = PluginJar.in(temporary)
@@ -248,7 +248,7 @@ class PluginLoaderTest {
     void a_plugin_on_the_class_path_is_found() throws Exception {
         String name = ScriptedPlugin.class.getName();
         try (var service = TestServices.open(settings(name, Optional.empty()))) {
-            assertThat(service).isInstanceOf(PluginService.class);
+            assertThat(service.current()).isInstanceOf(PluginService.class);
             assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
         }
     }

@@ -1,0 +1,175 @@
+package dev.topoxy.app.startup;
+
+import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.Removals;
+import dev.topoxy.app.metrics.Metric;
+import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.Samples;
+import dev.topoxy.filters.description.plugin.PluginLoadException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a changed configuration file is applied, and reports the result. One thread checks the file, while others
+ * read the result.
+ */
+final class Reloader implements MetricSource {
+    private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
+
+    /** The time between two attempts after a failure whose cause may be outside of the configuration file. */
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    /** Applies a configuration. After a failure, applying the previous one must restore what it has changed. */
+    interface Target {
+        void change(ProxyConfig next) throws IOException, PluginLoadException;
+    }
+
+    private final Target target;
+    private final ProxyConfig started;
+    private ProxyConfig current;
+    private volatile Instant appliedAt = Instant.now();
+
+    /** Why the file is not in use, if it is not. */
+    private volatile Optional<String> problem = Optional.empty();
+
+    /** The errors in the file if the last change was rejected because it is invalid. */
+    private List<String> errors = List.of();
+
+    /** Whether the user has sent SIGHUP since the file was last changed. */
+    private boolean confirmed;
+
+    /** Whether plugins may not work, because they could not be started again after a failed change. */
+    private boolean incomplete;
+
+    private long lastAttemptNanos;
+
+    Reloader(ProxyConfig started, Target target) {
+        this.started = started;
+        this.current = started;
+        this.target = target;
+    }
+
+    ProxyConfig current() {
+        return current;
+    }
+
+    /** Returns why the file is not in use, as a sentence. */
+    Optional<String> problem() {
+        return problem;
+    }
+
+    /** Applies the file at the user's request. */
+    void reload(ConfigFile file) {
+        confirmed = true;
+        read(file, List.of());
+    }
+
+    /**
+     * Applies the file if it has changed. Otherwise tries again what has failed, because a file that the configuration
+     * names may have appeared, or a port may be free now.
+     */
+    void check(ConfigFile file) {
+        boolean retryDue = System.nanoTime() - lastAttemptNanos >= RETRY.toNanos();
+        if (file.hasChanged()) {
+            confirmed = false;
+            read(file, List.of());
+        } else if (retryDue && incomplete) {
+            restore();
+            lastAttemptNanos = System.nanoTime();
+        } else if (retryDue && !errors.isEmpty() && file.isUnchanged()) {
+            read(file, errors);
+        }
+    }
+
+    /**
+     * Reads the file and applies it.
+     *
+     * @param logged errors that the log already contains
+     */
+    private void read(ConfigFile file, List<String> logged) {
+        try {
+            file.read().ifPresent(changed -> apply(file, changed));
+        } catch (InvalidConfigException e) {
+            errors = e.errors();
+            if (!errors.equals(logged)) {
+                errors.forEach(log::error);
+                reject(file, "it is invalid");
+            }
+        }
+        lastAttemptNanos = System.nanoTime();
+    }
+
+    private void apply(ConfigFile file, ProxyConfig changed) {
+        errors = List.of();
+        List<String> removed = Removals.between(current, changed);
+        if (!removed.isEmpty() && !confirmed) {
+            String waiting = "The changed configuration is not applied, because it removes "
+                    + String.join(", ", removed) + ". If the file is complete, send SIGHUP or restart the proxy.";
+            log.warn(waiting);
+            problem = Optional.of(waiting);
+            return;
+        }
+        try {
+            target.change(changed);
+            incomplete = false;
+            appliedAt = Instant.now();
+            problem = Optional.empty();
+            logChange(file, changed);
+            current = changed;
+        } catch (IOException | PluginLoadException e) {
+            restore();
+            reject(file, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            log.error("Unexpected error", e);
+            restore();
+            reject(file, String.valueOf(e));
+        }
+    }
+
+    private void reject(ConfigFile file, String reason) {
+        problem = Optional.of("The changed configuration was rejected. The log contains the reason.");
+        log.error("Rejected the changed configuration {}: {}. The previous configuration stays in use", file, reason);
+    }
+
+    private void logChange(ConfigFile file, ProxyConfig changed) {
+        log.info("Applied the configuration {}", file);
+        changed.clusters().stream()
+                .filter(cluster -> !current.clusters().contains(cluster))
+                .forEach(cluster -> log.info(Summary.of(cluster)));
+        current.clusters().stream()
+                .filter(cluster -> changed.cluster(cluster.name()).isEmpty())
+                .forEach(cluster -> log.info("cluster '{}': removed", cluster.name()));
+        Summary.warnings(changed).forEach(log::warn);
+        List<String> later = changed.restartSettings(started);
+        if (!later.isEmpty()) {
+            log.warn("Restart the proxy to apply the changes to {}", String.join(", ", later));
+        }
+    }
+
+    /** Starts the plugins again that had to be closed for a change that has failed. */
+    private void restore() {
+        try {
+            target.change(current);
+            incomplete = false;
+        } catch (IOException | PluginLoadException | RuntimeException e) {
+            incomplete = true;
+            log.error(
+                    "Cannot restore the previous configuration: {}. Trying again in {} s",
+                    e.getMessage(),
+                    RETRY.toSeconds());
+        }
+    }
+
+    @Override
+    public void collect(Samples out) {
+        out.add(Metric.RELOAD_SUCCESSFUL, problem.isEmpty() ? 1 : 0);
+        out.add(Metric.RELOAD_TIME, appliedAt.getEpochSecond());
+    }
+}

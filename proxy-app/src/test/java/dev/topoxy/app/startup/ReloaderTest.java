@@ -1,0 +1,126 @@
+package dev.topoxy.app.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.testkit.SelfSigned;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReloaderTest {
+
+    @TempDir
+    private static Path directory;
+
+    private static String complete;
+
+    private final List<ProxyConfig> applied = new ArrayList<>();
+    private Path path;
+    private ConfigFile file;
+    private Reloader reloader;
+
+    @BeforeAll
+    static void createKeys() {
+        SelfSigned keys = SelfSigned.make(directory, "proxy", "CN=proxy", "ip:127.0.0.1");
+        complete = """
+            clusters:
+              - name: main
+                bootstrap.servers: 127.0.0.1:9092
+                listen: 127.0.0.1:19092
+                tls:
+                  ssl.keystore.location: %1$s
+                  ssl.keystore.password: %3$s
+                  ssl.truststore.location: %2$s
+                  ssl.truststore.password: %3$s
+                  ssl.client.auth: required
+                upstream:
+                  tls: {}
+                  sasl: {sasl.mechanism: PLAIN, sasl.username: proxy, sasl.password: secret}
+                proxy.protocol: required
+                proxy.protocol.trusted: [10.0.0.0/8]
+                topology.description:
+                  describe.topics: authorized
+              - name: other
+                bootstrap.servers: 127.0.0.1:9093
+                listen: 127.0.0.1:19192
+            """.formatted(keys.keystore(), keys.truststore(), SelfSigned.PASSWORD);
+    }
+
+    @BeforeEach
+    void start(@TempDir Path home) throws Exception {
+        path = Files.writeString(home.resolve("topoxy.yaml"), complete);
+        ConfigLoader loader = new ConfigLoader(home, Map.of());
+        file = new ConfigFile(path, loader);
+        reloader = new Reloader(loader.fromFile(path), applied::add);
+    }
+
+    /** A change is only read when a second check finds the same file. */
+    private void write(String yaml) throws Exception {
+        Files.writeString(path, yaml);
+        reloader.check(file);
+        reloader.check(file);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {
+                "\"    tls:\", tls of cluster 'main'",
+                "ssl.client.auth, ssl.client.auth of cluster 'main'",
+                "upstream:, upstream.tls of cluster 'main'",
+                "sasl:, upstream.sasl of cluster 'main'",
+                "proxy.protocol.trusted, proxy.protocol.trusted of cluster 'main'",
+                "topology.description, describe.topics of cluster 'main'",
+                "- name: other, cluster 'other'"
+            })
+    void a_file_that_is_cut_applies_only_on_request(String cutBefore, String removed) throws Exception {
+        write(complete.substring(0, complete.indexOf(cutBefore)));
+
+        assertThat(applied).isEmpty();
+        assertThat(reloader.problem().orElseThrow()).contains("removes " + removed, "send SIGHUP");
+
+        reloader.reload(file);
+
+        assertThat(applied).singleElement().isEqualTo(reloader.current());
+        assertThat(reloader.problem()).isEmpty();
+    }
+
+    @Test
+    void no_cut_of_the_file_is_applied_before_the_last_cluster_has_begun() throws Exception {
+        for (int length = 0; length < complete.indexOf("  - name: other"); length++) {
+            write(complete.substring(0, length));
+        }
+        assertThat(applied).isEmpty();
+
+        write(complete);
+
+        assertThat(applied).hasSize(1);
+        assertThat(reloader.problem()).isEmpty();
+    }
+
+    @Test
+    void a_request_does_not_confirm_later_changes() throws Exception {
+        reloader.reload(file);
+        write(complete.replace("required\n    upstream", "requested\n    upstream"));
+
+        assertThat(applied).hasSize(1);
+        assertThat(reloader.problem().orElseThrow()).contains("removes ssl.client.auth of cluster 'main'.");
+    }
+
+    @Test
+    void other_changes_apply_by_themselves() throws Exception {
+        write(complete.replace("password: secret}", "password: renewed}"));
+
+        assertThat(applied).hasSize(1);
+    }
+}

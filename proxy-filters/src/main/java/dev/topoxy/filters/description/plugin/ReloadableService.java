@@ -1,0 +1,210 @@
+package dev.topoxy.filters.description.plugin;
+import org.apache.kafka.common.Uuid;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.lineage.LineageExporter;
+import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the description store or plugin of a cluster, and replaces it when its settings change. Filters keep this object
+ * across such changes. While no store or plugin runs, calls fail with errors that clients retry.
+ *
+ * <p>A change has three steps: {@link #release}, {@link #start} and {@link #settle}. Until the last one, the same steps with
+ * the previous settings undo it, and no description is lost. One thread at a time may call them.
+ */
+public final class ReloadableService implements TopologyDescriptionService {
+
+    private record Running(ServiceSetup setup, LoadedPlugin plugin, AbstractDescriptionService service) {
+
+        boolean canServe(Optional<ServiceSetup> next) {
+            return next.filter(setup::hasSamePlugin).isPresent();
+        }
+    }
+
+    private final String clusterName;
+    private final PluginListener listener;
+    private final HeapShare storeShare;
+    private final HeapShare groupShare;
+
+    /** The store or plugin in use. During a change, also the memory store that it replaces. */
+    private final List<Running> open = new ArrayList<>();
+
+    private volatile @Nullable TopologyDescriptionService current;
+
+    /**
+     * Creates a service that must not be called before {@link #start}.
+     *
+     * @param clusterName the name of the cluster, for logs and thread names
+     * @param listener the listener for all calls of the store or plugin
+     * @param storeShare the heap for stored descriptions
+     * @param groupShare the heap for the state of groups, which can be evicted
+     */
+    public ReloadableService(String clusterName, PluginListener listener, HeapShare storeShare, HeapShare groupShare) {
+        this.clusterName = clusterName;
+        this.listener = listener;
+        this.storeShare = storeShare;
+        this.groupShare = groupShare;
+    }
+
+    /**
+     * Closes a store or plugin that the next settings cannot use, because its successor may need the same directory or port.
+     * The memory store stays open, because it would lose its descriptions.
+     */
+    public void release(Optional<ServiceSetup> next) {
+        closeIf(running -> !running.canServe(next) && !running.setup.isMemory());
+    }
+
+    /**
+     * Passes all calls to the store or plugin with these settings. Starts it, unless it is running.
+     *
+     * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
+     */
+    public void start(ServiceSetup next) throws PluginLoadException {
+        Running kept = open.stream()
+                .filter(running -> running.setup.hasSamePlugin(next))
+                .findFirst()
+                .orElse(null);
+        if (kept == null) {
+            LoadedPlugin plugin = new PluginLoader(next.settings()).load(next.bootstrapServers(), storeShare);
+            use(new Running(next, plugin, newService(next, plugin)));
+            return;
+        }
+        if (!kept.setup.settings().pluginConfig().equals(next.settings().pluginConfig())) {
+            ((HistoryStore) kept.plugin.instance()).configure(next.settings().pluginConfig());
+        }
+        boolean sameCalls = kept.setup.hasSameCalls(next);
+        use(new Running(next, kept.plugin, sameCalls ? kept.service : newService(next, kept.plugin)));
+        open.remove(kept);
+        if (!sameCalls) {
+            kept.service.stop();
+        }
+    }
+
+    /** Completes a change. Closes the memory store if it has been replaced. */
+    public void settle(Optional<ServiceSetup> next) {
+        closeIf(running -> !running.canServe(next));
+    }
+
+    private void use(Running running) {
+        open.add(running);
+        current = running.service;
+    }
+
+    private void closeIf(Predicate<Running> condition) {
+        List<Running> closing = open.stream().filter(condition).toList();
+        open.removeAll(closing);
+        closing.forEach(running -> running.service.close());
+    }
+
+    private AbstractDescriptionService newService(ServiceSetup setup, LoadedPlugin loaded) {
+        var parts = new AbstractDescriptionService.Parts(
+                new PluginCalls(
+                        clusterName,
+                        loaded,
+                        setup.settings().pluginTimeout(),
+                        setup.settings().pluginThreads(),
+                        setup.settings().pluginQueue(),
+                        listener),
+                setup.openLineage()
+                        .map(catalog ->
+                                new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),
+                groupShare,
+                System::nanoTime);
+        if (loaded.instance() instanceof HistoryStore store) {
+            return new StoreService(store, parts);
+        }
+        if (loaded.instance() instanceof StreamsGroupTopologyDescriptionPlugin plugin) {
+            return new PluginService(plugin, parts);
+        }
+        var plugin = (org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescriptionPlugin)
+                loaded.instance();
+        return new KafkaPluginService(plugin, Backoff.ofKafka(), parts);
+    }
+
+    TopologyDescriptionService current() {
+        return Objects.requireNonNull(current, "The service has not been started");
+    }
+
+    @Override
+    public void groupSeen(String groupId) {
+        current().groupSeen(groupId);
+    }
+
+    @Override
+    public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
+        return current().requiresTopologyPush(context, topology, joined);
+    }
+
+    @Override
+    public CompletableFuture<Void> setTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return current().setTopology(context, topology, description);
+    }
+
+    @Override
+    public boolean canRefresh() {
+        return current().canRefresh();
+    }
+
+    @Override
+    public CompletableFuture<Void> refreshTopology(
+            AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        return current().refreshTopology(context, topology, description);
+    }
+
+    @Override
+    public Uuid descriptionId(TopologyVersion topology) {
+        return current().descriptionId(topology);
+    }
+
+    @Override
+    public Optional<TopologyHistory> history() {
+        return current().history();
+    }
+
+    @Override
+    public CompletableFuture<Optional<StreamsGroupTopologyDescription>> getTopology(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return current().getTopology(context, topology);
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> storedDigest(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return current().storedDigest(context, topology);
+    }
+
+    @Override
+    public boolean remembers(String groupId) {
+        return current().remembers(groupId);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        return current().deleteTopology(context, groupId);
+    }
+
+    @Override
+    public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        return current().retireTopology(context, groupId);
+    }
+
+    @Override
+    public void close() {
+        closeIf(running -> true);
+    }
+}

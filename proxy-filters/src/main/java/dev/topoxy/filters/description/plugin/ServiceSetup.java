@@ -1,0 +1,39 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.lineage.OpenLineageSettings;
+import dev.topoxy.filters.description.store.BuiltInStores;
+import java.util.Optional;
+
+/**
+ * The settings of a cluster that its description service is started with.
+ *
+ * @param bootstrapServers the bootstrap servers of the cluster, for a store that keeps its data in the cluster
+ * @param openLineage the data catalog that gets each stored description; empty if there is none
+ */
+public record ServiceSetup(
+        String bootstrapServers, TopologyDescriptionSettings settings, Optional<OpenLineageSettings> openLineage) {
+
+    boolean isMemory() {
+        return settings.plugin().equals(BuiltInStores.MEMORY);
+    }
+
+    /** Returns whether one instance of the store or plugin can serve both. The memory store accepts new settings. */
+    boolean hasSamePlugin(ServiceSetup other) {
+        if (isMemory() && other.isMemory()) {
+            return true;
+        }
+        return settings.plugin().equals(other.settings.plugin())
+                && settings.pluginsDirectory().equals(other.settings.pluginsDirectory())
+                && settings.pluginConfig().equals(other.settings.pluginConfig())
+                && (!settings.plugin().equals(BuiltInStores.KAFKA) || bootstrapServers.equals(other.bootstrapServers));
+    }
+
+    /** Returns whether both call their plugin in the same way, and export to the same catalog. */
+    boolean hasSameCalls(ServiceSetup other) {
+        return settings.pluginTimeout().equals(other.settings.pluginTimeout())
+                && settings.pluginThreads() == other.settings.pluginThreads()
+                && settings.pluginQueue() == other.settings.pluginQueue()
+                && openLineage.equals(other.openLineage);
+    }
+}

@@ -1,0 +1,155 @@
+package dev.topoxy.filters.description.plugin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReloadableServiceTest {
+
+    private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
+    private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
+    private static final ServiceSetup MEMORY = setup("memory", Map.of(), 10);
+
+    private final HeapShare storeShare = HeapShare.unlimited();
+    private final ReloadableService service =
+            new ReloadableService("c", PluginListener.NONE, storeShare, HeapShare.unlimited());
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        service.close();
+    }
+
+    private static ServiceSetup setup(String plugin, Map<String, String> config, int timeoutSeconds) {
+        TopologyDescriptionSettings defaults = TopologyDescriptionSettings.memory();
+        return new ServiceSetup(
+                "",
+                new TopologyDescriptionSettings(
+                        plugin,
+                        Optional.empty(),
+                        config,
+                        defaults.maxBytes(),
+                        defaults.nativeMode(),
+                        Duration.ofSeconds(timeoutSeconds),
+                        defaults.pluginThreads(),
+                        defaults.pluginQueue(),
+                        defaults.refresh(),
+                        defaults.describeTopics()),
+                Optional.empty());
+    }
+
+    private ServiceSetup file(String history) {
+        return setup("file", Map.of("directory", directory.toString(), "history", history), 10);
+    }
+
+    private void begin(ServiceSetup next) throws PluginLoadException {
+        service.release(Optional.of(next));
+        service.start(next);
+    }
+
+    private void change(ServiceSetup next) throws PluginLoadException {
+        begin(next);
+        service.settle(Optional.of(next));
+    }
+
+    private void push(StreamsGroupTopologyDescription description) {
+        service.refreshTopology(TestClient.ALICE, VERSION, description).join();
+    }
+
+    private Optional<StreamsGroupTopologyDescription> stored() {
+        return service.getTopology(TestClient.ALICE, VERSION).join();
+    }
+
+    @Test
+    void the_memory_store_keeps_its_descriptions_and_applies_new_settings() throws Exception {
+        change(MEMORY);
+        push(DESCRIPTION);
+
+        change(setup("memory", Map.of("max.bytes", "1"), 20));
+
+        assertThat(stored()).contains(DESCRIPTION);
+        assertThatThrownBy(() -> push(Descriptions.withProcessor("other"))).hasMessageContaining("max.bytes = 1");
+    }
+
+    @Test
+    void the_memory_store_survives_a_change_that_is_undone() throws Exception {
+        change(MEMORY);
+        push(DESCRIPTION);
+
+        begin(file("3"));
+        assertThat(stored()).isEmpty();
+        change(MEMORY);
+
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
+    @Test
+    void the_memory_store_keeps_serving_if_its_successor_does_not_start() throws Exception {
+        change(MEMORY);
+        push(DESCRIPTION);
+        Path notADirectory = Files.createFile(directory.resolve("file"));
+
+        assertThatThrownBy(() -> begin(setup("file", Map.of("directory", notADirectory.toString()), 10)))
+                .isInstanceOf(PluginLoadException.class);
+
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
+    @Test
+    void a_replaced_memory_store_frees_its_heap() throws Exception {
+        change(MEMORY);
+        push(DESCRIPTION);
+        assertThat(storeShare.used()).isPositive();
+
+        change(file("3"));
+
+        assertThat(storeShare.used()).isZero();
+    }
+
+    @Test
+    void a_store_releases_its_directory_for_its_successor() throws Exception {
+        change(file("3"));
+        push(DESCRIPTION);
+
+        change(file("4"));
+
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
+    @Test
+    void a_store_keeps_running_if_only_the_way_to_call_it_changes() throws Exception {
+        change(file("3"));
+        var store = service.history().orElseThrow();
+
+        change(setup("file", file("3").settings().pluginConfig(), 20));
+        push(DESCRIPTION);
+
+        assertThat(service.history()).containsSame(store);
+        assertThat(stored()).contains(DESCRIPTION);
+    }
+
+    @Test
+    void no_default_method_hides_that_of_the_running_service() {
+        assertThat(ReloadableService.class.getMethods())
+                .filteredOn(Method::isDefault)
+                .isEmpty();
+    }
+}
