@@ -40,7 +40,7 @@ class DefaultCapacityIT {
     private static final int LAG_EACH = 10;
     private static final String INPUT = "capacity";
 
-    private record Member(RawMember member, RawReporter reporter, byte[] metrics) {}
+    private record Member(String id, RawMember member, RawReporter reporter, List<Metric> lags) {}
 
     private final List<RawClient> clients = new ArrayList<>();
     private final String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -78,7 +78,7 @@ class DefaultCapacityIT {
             await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
                 for (Member each : members) {
                     assertThat(each.member.heartbeat().errorCode()).isZero();
-                    each.reporter.push(each.metrics);
+                    each.reporter.push(RawReporter.encode(each.member.group(), each.id, each.lags));
                 }
                 assertThat(get("/api/v1/clusters/main/applications?limit=" + APPLICATIONS)
                                 .path("applications"))
@@ -120,7 +120,7 @@ class DefaultCapacityIT {
                         LAG_EACH,
                         List.of(attribute("topic", INPUT), attribute("partition", Integer.toString(partition)))))
                 .toList();
-        return new Member(member, reporter, RawReporter.encode(group, id, lags));
+        return new Member(id, member, reporter, lags);
     }
 
     private JsonNode get(String path) throws IOException {

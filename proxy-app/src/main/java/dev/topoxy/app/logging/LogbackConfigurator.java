@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -30,7 +31,7 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
         Layout<ILoggingEvent> layout = layout(format);
         layout.setContext(context);
         layout.start();
-        NonBlockingAppender console = new NonBlockingAppender(layout, System.out);
+        NonBlockingAppender console = new NonBlockingAppender(layout, ConsoleTarget.SystemOut.getStream());
         console.setContext(context);
         console.setName(LogOutput.APPENDER);
         DuplicateFilter duplicates = new DuplicateFilter();

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,9 +32,10 @@ final class NonBlockingAppender extends UnsynchronizedAppenderBase<ILoggingEvent
     private long dropped;
     private long reported;
 
-    NonBlockingAppender(Layout<ILoggingEvent> layout, PrintStream output) {
+    NonBlockingAppender(Layout<ILoggingEvent> layout, OutputStream output) {
         this.layout = layout;
-        this.output = output;
+        // It ignores errors, which could not be logged anyway.
+        this.output = new PrintStream(output, false, StandardCharsets.UTF_8);
     }
 
     @Override

@@ -217,7 +217,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         GroupCatalog catalog = new GroupCatalog(
                 name,
                 groups,
-                descriptions.map(TopologyDescriptionFilters::history), deployments::find,
+                descriptions.map(TopologyDescriptionFilters::history),
+                deployments::find,
                 deployments::allowed,
                 summaries,
                 InstantSource.system());

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.LoggerContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
@@ -37,9 +36,7 @@ class NonBlockingAppenderTest {
         pipe = Pipe.open();
         reader = new BufferedReader(
                 new InputStreamReader(Channels.newInputStream(pipe.source()), StandardCharsets.UTF_8));
-        appender = new NonBlockingAppender(
-                new TextLayout(),
-                new PrintStream(Channels.newOutputStream(pipe.sink()), false, StandardCharsets.UTF_8));
+        appender = new NonBlockingAppender(new TextLayout(), Channels.newOutputStream(pipe.sink()));
         appender.setContext(context);
         appender.start();
         log.addAppender(appender);

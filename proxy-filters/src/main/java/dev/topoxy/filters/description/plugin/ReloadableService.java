@@ -1,5 +1,4 @@
 package dev.topoxy.filters.description.plugin;
-import org.apache.kafka.common.Uuid;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.lineage.LineageExporter;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;

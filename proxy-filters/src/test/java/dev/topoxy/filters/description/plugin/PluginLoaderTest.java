@@ -119,7 +119,7 @@ class PluginLoaderTest {
 
     private String loadError(String plugin) {
         try (var service = create(plugin)) {
-            throw new AssertionError("Loaded " + service);
+            throw new AssertionError("Loaded " + service.current());
         } catch (PluginLoadException e) {
             return String.valueOf(e.getMessage());
         }
