@@ -28,7 +28,6 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +49,11 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     /** Number of distinct descriptions to keep per group. Default: 10. */
     public static final String HISTORY = "history";
 
+    static final int ALL_VERSIONS = Integer.MAX_VALUE;
+
     private static final int DEFAULT_HISTORY = 10;
     private static final int MAX_HISTORY = 1_000;
-    private static final int ALL_VERSIONS = Integer.MAX_VALUE;
+
     private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
     /** The least that a waiting operation counts in the backlog, for its futures. */
@@ -76,7 +77,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final SerialExecutor turns = new SerialExecutor();
     private final AtomicInteger configurations = new AtomicInteger();
     private final Executor sweeps = onDemand("topology-store");
-    private final Executor rejections = onDemand("rejected-versions");
+    private final RejectionWriter rejections;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile StoreSettings settings = StoreSettings.of(Map.of());
@@ -94,6 +95,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         this.clock = clock;
         this.index = new SummaryIndex(share);
         this.backlog = new Backlog(share.capacity() / 2);
+        this.rejections = new RejectionWriter(this, clock, onDemand("rejected-versions"));
     }
 
     private static Executor onDemand(String name) {
@@ -293,7 +295,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     }
 
     /** Reads the document, even one that is not in the index. If it is gone, the group starts with an empty history. */
-    private CompletableFuture<Optional<GroupDocument>> read(String groupId, int versions) {
+    final CompletableFuture<Optional<GroupDocument>> read(String groupId, int versions) {
         boolean wasKnown = summary(groupId).isPresent();
         return fetch(groupId, versions).thenApply(document -> {
             if (wasKnown && document.isEmpty()) {
@@ -345,7 +347,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      *
      * @param argument what the operation holds while it waits
      */
-    private <T extends @Nullable Object> CompletableFuture<T> inTurn(
+    final <T extends @Nullable Object> CompletableFuture<T> inTurn(
             String groupId, Object argument, Supplier<CompletableFuture<T>> operation) {
         return backlog.run(
                 Math.max(MIN_WAITING_BYTES, HeapSize.of(List.of(groupId, argument))),
@@ -400,29 +402,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final void addRejected(String groupId, RejectedVersion version) {
-        if (history() == 1) {
-            return;
-        }
-        // The last quarter of the memory is for versions that run.
-        CompletableFuture<Void> adding = share.used() >= share.capacity() / 4 * 3
-                ? CompletableFuture.failedFuture(StoreFullException.of(share))
-                : inTurn(groupId, version, () -> ready().thenComposeAsync(any -> reject(groupId, version), rejections));
-        CompletableFuture<Void> unused = adding.exceptionally(failure -> {
-            warnings.warn(
-                    "rejected",
-                    "Cannot add a rejected version to the history of group {}: {}",
-                    LogText.quoted(groupId),
-                    String.valueOf(Errors.maybeUnwrapException(failure)));
-            return null;
-        });
-    }
-
-    private CompletableFuture<Void> reject(String groupId, RejectedVersion version) {
-        return read(groupId, ALL_VERSIONS)
-                .thenCompose(before -> before.map(document -> limits.add(document, version))
-                        .filter(after -> after.rejected().contains(version) && !before.equals(Optional.of(after)))
-                        .map(after -> putRejected(after.seen(clock.instant())))
-                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        rejections.add(groupId, version, limits);
     }
 
     @Override

@@ -1,0 +1,59 @@
+package dev.topoxy.filters.description.store;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.LoggerFactory;
+
+/** Adds rejected versions to the histories of a store in the background, and logs failures. Thread-safe. */
+final class RejectionWriter {
+
+    private final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(RejectionWriter.class), Duration.ofMinutes(1));
+    private final HistoryStore store;
+    private final InstantSource clock;
+    private final Executor background;
+
+    RejectionWriter(HistoryStore store, InstantSource clock, Executor background) {
+        this.store = store;
+        this.clock = clock;
+        this.background = background;
+    }
+
+    /** Starts to add a version. Does not block. */
+    void add(String groupId, RejectedVersion version, HistoryLimits limits) {
+        if (limits.maxVersions() == 1) {
+            return;
+        }
+        HeapShare share = store.share();
+        // The last quarter of the memory is for versions that run.
+        CompletableFuture<Void> adding = share.used() >= share.capacity() / 4 * 3
+                ? CompletableFuture.failedFuture(StoreFullException.of(share))
+                : store.inTurn(
+                        groupId,
+                        version,
+                        () -> store.ready().thenComposeAsync(any -> write(groupId, version, limits), background));
+        CompletableFuture<Void> unused = adding.exceptionally(failure -> {
+            warnings.warn(
+                    "rejected",
+                    "Cannot add a rejected version to the history of group {}: {}",
+                    LogText.quoted(groupId),
+                    String.valueOf(Errors.maybeUnwrapException(failure)));
+            return null;
+        });
+    }
+
+    private CompletableFuture<Void> write(String groupId, RejectedVersion version, HistoryLimits limits) {
+        return store.read(groupId, HistoryStore.ALL_VERSIONS)
+                .thenCompose(before -> before.map(document -> limits.add(document, version))
+                        .filter(after -> after.rejected().contains(version) && !before.equals(Optional.of(after)))
+                        .map(after -> store.putRejected(after.seen(clock.instant())))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+}
