@@ -13,6 +13,9 @@ import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +72,21 @@ class PluginApiTest extends AbstractApiTest {
 
         assertThat(get(groupPath("g") + "/topology").statusCode()).isEqualTo(404);
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("not_requested");
+    }
+
+    @Test
+    void the_plugin_is_not_called_without_a_request() throws Exception {
+        plugin.stored.put(TOPOLOGY, Descriptions.withProcessor("enrich"));
+        assertThat(get(groupPath("g") + "/history").statusCode()).isEqualTo(200);
+        List<TopologyVersion> calls = new ArrayList<>();
+        plugin.get = topology -> {
+            calls.add(topology);
+            return CompletableFuture.completedFuture(Optional.empty());
+        };
+
+        applications.orElseThrow().sizes().update();
+
+        assertThat(calls).isEmpty();
     }
 
     @Test

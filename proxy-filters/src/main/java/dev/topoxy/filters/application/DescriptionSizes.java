@@ -35,11 +35,13 @@ public final class DescriptionSizes {
 
     /** Measures new descriptions, and leaves out unreadable ones. May block while they are read. */
     public synchronized void update() {
-        if (!groups.isLoaded()) {
+        if (!groups.isLoaded() || !groups.allowsBackgroundReads()) {
             return;
         }
-        List<GroupSummary> stored =
-                groups.ids().stream().flatMap(id -> groups.summary(id).stream()).toList();
+        List<GroupSummary> stored = groups.ids().stream()
+                .flatMap(id -> groups.summary(id).stream())
+                .filter(GroupSummary::hasCurrent)
+                .toList();
         byDigest.keySet().retainAll(stored.stream().map(GroupSummary::digest).collect(Collectors.toSet()));
         int reads = 0;
         long sum = 0;

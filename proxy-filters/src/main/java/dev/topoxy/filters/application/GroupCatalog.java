@@ -82,6 +82,11 @@ public final class GroupCatalog {
         return history.map(TopologyHistory::isLoaded).orElse(true);
     }
 
+    /** Returns whether descriptions may be read without a request of a user. Does not block. */
+    boolean allowsBackgroundReads() {
+        return history.map(TopologyHistory::allowsBackgroundReads).orElse(true);
+    }
+
     /** Returns how far the store lags behind its source, if it has one. Does not block. */
     public Optional<TopologyHistory.Lag> lag() {
         return history.flatMap(TopologyHistory::lag);

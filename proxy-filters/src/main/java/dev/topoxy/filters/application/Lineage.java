@@ -71,6 +71,9 @@ final class Lineage {
             metrics.current(application)
                     .ifPresent(reported ->
                             reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
+            if (!groups.allowsBackgroundReads()) {
+                return;
+            }
             groups.topology(application).ifPresent(summary -> {
                 summary.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
                 summary.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));

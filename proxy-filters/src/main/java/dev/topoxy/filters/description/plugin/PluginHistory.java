@@ -127,6 +127,12 @@ public final class PluginHistory implements TopologyHistory {
         return service.remembers(groupId);
     }
 
+    /** Returns false, because a broker would not make these calls. */
+    @Override
+    public boolean allowsBackgroundReads() {
+        return false;
+    }
+
     @Override
     public boolean isLoaded() {
         return true;

@@ -28,6 +28,11 @@ public interface TopologyHistory {
      */
     boolean isLoaded();
 
+    /** Returns whether the proxy may call {@link #document} by itself, without a request of a user. */
+    default boolean allowsBackgroundReads() {
+        return true;
+    }
+
     /**
      * Returns how far the store lags behind its source. Empty for a store that no other process writes to. Does not
      * block.
