@@ -90,7 +90,7 @@ class KafkaStoreIT {
     void damaged_unrelated_and_newer_records_do_not_affect_other_records() throws Exception {
         try (StoreUnderTest store = open("store-damaged")) {
             store.push("good", FIRST, description("p", 3));
-            produce("store-damaged", "topology:good", "{\"format\":99,\"unheard\":\"of\"}");
+            produce("store-damaged", "topology:newer", "{\"format\":99,\"unheard\":\"of\"}");
             produce("store-damaged", "topology:good", "{\"format\":1,\"groupId\":\"good\",\"vers");
             produce("store-damaged", "topology:bad", "no JSON");
             produce("store-damaged", "seen:good", "no time");

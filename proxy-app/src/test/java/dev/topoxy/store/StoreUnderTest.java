@@ -86,7 +86,7 @@ final class StoreUnderTest implements AutoCloseable {
 
     /** Reports a heartbeat, and returns whether the store lacks the description, so that a push is due. */
     boolean requestsPush(String group, Uuid id) {
-        store.seen(group);
+        store.seen(group, id);
         return store.lacks(group, id);
     }
 

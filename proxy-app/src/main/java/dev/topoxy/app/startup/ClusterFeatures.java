@@ -25,7 +25,7 @@ import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.ReloadableService;
-import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -36,7 +36,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -60,6 +59,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         public List<Observer> observers(ClientConnection connection) {
             return cluster.features.observers(connection);
         }
+
+        @Override
+        public void clusterIdReported(String clusterId) {
+            cluster.features.clusterIdReported(clusterId);
+        }
     }
 
     private final String name;
@@ -76,6 +80,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
     private Optional<TelemetryFilters> telemetry = Optional.empty();
     private volatile Fleet fleet;
+    private Optional<KafkaTopologyStore> kafkaStore = Optional.empty();
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Applications> applications = Optional.empty();
     private volatile Feature features = Feature.NONE;
@@ -135,12 +140,18 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                     .map(settings -> new TopologyDescriptionFilters(
                             store, settings, groups, topologyMetrics, heap.groups(), System::nanoTime));
         }
-        if (!interval(next).equals(interval(previous)) || !fleetTopic(next).equals(fleetTopic(previous))) {
+        Optional<KafkaTopologyStore> previousStore = kafkaStore;
+        kafkaStore = descriptions
+                .flatMap(any -> store.history())
+                .filter(KafkaTopologyStore.class::isInstance)
+                .map(KafkaTopologyStore.class::cast);
+        kafkaStore.ifPresent(kafka -> kafka.askForClusterId(next.upstream()));
+        if (!interval(next).equals(interval(previous)) || !kafkaStore.equals(previousStore)) {
             stopFleetExchange();
             fleet = newFleet();
         }
         configureTelemetry(previous);
-        fleetExchange = fleetExchange.or(() -> fleetTopic(next).map(this::startFleetExchange));
+        fleetExchange = fleetExchange.or(() -> kafkaStore.map(this::startFleetExchange));
         features = attach();
         applications =
                 descriptions.isEmpty() && telemetry.isEmpty() ? Optional.empty() : Optional.of(newApplications());
@@ -183,28 +194,19 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         return config.telemetry().map(TelemetrySettings::interval);
     }
 
-    /** What the exchange with other proxies depends on. */
-    private record FleetTopic(Map<String, String> storeConfig, String bootstrapServers) {}
-
-    private static Optional<FleetTopic> fleetTopic(ClusterConfig config) {
-        return config.serviceSetup()
-                .filter(setup -> setup.settings().plugin().equals(BuiltInStores.KAFKA))
-                .map(setup -> new FleetTopic(setup.settings().pluginConfig(), setup.bootstrapServers()));
-    }
-
     private Fleet newFleet() {
         Duration interval = interval(config).orElse(TelemetrySettings.DEFAULT_INTERVAL);
         return new Fleet(groups, interval, heap.groups(), System::nanoTime);
     }
 
-    private FleetExchange startFleetExchange(FleetTopic topic) {
+    private FleetExchange startFleetExchange(KafkaTopologyStore kafka) {
         FleetExchange created = new FleetExchange(
                 fleet,
                 telemetry.map(TelemetryFilters::exchange),
                 heap.telemetry(),
                 System::nanoTime,
                 InstantSource.system());
-        created.join(name, topic.storeConfig(), topic.bootstrapServers());
+        created.join(name, config.topologyDescription().orElseThrow().pluginConfig(), kafka.cluster());
         return created;
     }
 

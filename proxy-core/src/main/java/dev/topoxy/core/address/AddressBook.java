@@ -41,6 +41,7 @@ public final class AddressBook implements AddressMap {
     private volatile Set<Integer> unboundPorts = Set.of();
 
     private volatile @Nullable String clusterId;
+    private volatile Consumer<String> clusterIdListener = id -> {};
     private boolean clusterIdChangeReported;
 
     /**
@@ -183,6 +184,7 @@ public final class AddressBook implements AddressMap {
 
     @Override
     public void learnClusterId(String id) {
+        clusterIdListener.accept(id);
         String known = clusterId;
         if (id.equals(known)) {
             return;
@@ -202,6 +204,11 @@ public final class AddressBook implements AddressMap {
                 known,
                 id,
                 bootstrapServers);
+    }
+
+    /** Sets the listener that gets the cluster id of each response that contains one. It must not block. */
+    public void onClusterId(Consumer<String> listener) {
+        clusterIdListener = listener;
     }
 
     /** Returns the cluster id from the latest response that contained one. */

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. Both methods
- * are called once per connection, on its event loop.
+ * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. They are
+ * requested once per connection, on its event loop.
  */
 @FunctionalInterface
 public interface Feature {
@@ -19,6 +19,9 @@ public interface Feature {
     default List<Observer> observers(ClientConnection connection) {
         return List.of();
     }
+
+    /** Receives the cluster id of each response that contains one. Called on an event loop. */
+    default void clusterIdReported(String clusterId) {}
 
     /** Combines features. The first one is closest to the client, and the last one to the broker. */
     static Feature inOrder(List<Feature> features) {
@@ -35,6 +38,11 @@ public interface Feature {
                 List<Observer> observers = new ArrayList<>();
                 features.forEach(feature -> observers.addAll(feature.observers(connection)));
                 return observers;
+            }
+
+            @Override
+            public void clusterIdReported(String clusterId) {
+                features.forEach(feature -> feature.clusterIdReported(clusterId));
             }
         };
     }

@@ -220,6 +220,8 @@ public final class ProxyServer implements AutoCloseable {
                 listen.proxyHeaders(),
                 relay.handshakeTimeout(),
                 cluster.listener());
+        var addresses = new AddressBook(cluster.name(), cluster.upstream().bootstrapServers(), listen.access());
+        addresses.onClusterId(cluster.features()::clusterIdReported);
         ClusterProxy created = new ClusterProxy(
                 cluster,
                 quota.clusterQuota(cluster.maxConnections()),
@@ -227,7 +229,7 @@ public final class ProxyServer implements AutoCloseable {
                 clientHandshaker,
                 new SessionSettings(
                         cluster.name(),
-                        new AddressBook(cluster.name(), cluster.upstream().bootstrapServers(), listen.access()),
+                        addresses,
                         cluster.features(),
                         limits,
                         relay.handshakeTimeout(),

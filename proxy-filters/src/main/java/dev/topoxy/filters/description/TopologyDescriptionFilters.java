@@ -157,4 +157,9 @@ public final class TopologyDescriptionFilters implements Feature {
     long nanoTime() {
         return nanoTime.getAsLong();
     }
+
+    @Override
+    public void clusterIdReported(String clusterId) {
+        service.history().ifPresent(history -> history.learnClusterId(clusterId));
+    }
 }

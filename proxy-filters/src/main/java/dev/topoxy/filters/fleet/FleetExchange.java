@@ -3,6 +3,7 @@ package dev.topoxy.filters.fleet;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.telemetry.MetricsExchange;
 import dev.topoxy.filters.telemetry.Report;
@@ -31,14 +32,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The messages between proxies with the same {@code kafka} store. They regularly send each other a summary of each
  * group: its members, tasks and rebalances, and the metrics of its clients. They also send their {@link
- * VerifiedClients}. Messages may contain anything, because others can write to the topic as well. Thread-safe.
+ * VerifiedClients}. Messages may contain anything, because others can write to the topic as well.
+ *
+ * <p>A message starts with its version and the id of its proxy. A summary continues with its deflated fields. All
+ * releases ignore what follows the fields that they know, so a summary gains a field at its end. Any message can gain a
+ * record header. Only a change of existing fields needs a new version, which hides the sender from older proxies.
+ * Thread-safe.
  */
 public final class FleetExchange implements AutoCloseable {
 
-    private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(FleetExchange.class), Duration.ofHours(1));
-
-    /** Version of the format of summaries. Proxies ignore summaries of other versions. */
+    /** First byte of a summary. */
     private static final byte VERSION = 1;
 
     /** First byte of a message with the fingerprints of verified clients. Such a message belongs to no group. */
@@ -50,6 +53,9 @@ public final class FleetExchange implements AutoCloseable {
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
 
     private static final long CLOSE_TIMEOUT_MS = 1_000;
+
+    private final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(FleetExchange.class), Duration.ofHours(1));
 
     /** Identifies this proxy until it restarts. */
     private final Uuid self = Uuid.randomUuid();
@@ -87,11 +93,10 @@ public final class FleetExchange implements AutoCloseable {
      * Starts to exchange summaries with the proxies that use the same store.
      *
      * @param storeConfig settings of the {@code kafka} store
-     * @param clusterServers bootstrap servers of the cluster
      */
-    public void join(String clusterName, Map<String, ?> storeConfig, String clusterServers) {
+    public void join(String clusterName, Map<String, ?> storeConfig, ProxiedCluster cluster) {
         fleet.expectOthers();
-        topic = FleetTopic.open(storeConfig, clusterServers, this::receive);
+        topic = FleetTopic.open(storeConfig, cluster, this::receive);
         topic.ifPresent(opened -> {
             ScheduledExecutorService executor =
                     Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("fleet-" + clusterName, true));
@@ -173,6 +178,11 @@ public final class FleetExchange implements AutoCloseable {
             byte format = bytes.get();
             if (format != VERSION && format != CLIENTS) {
                 fleet.summaryIgnored();
+                log.warn(
+                        "version",
+                        "Ignored a message of another proxy, because its version {} is unknown. Members and metrics"
+                                + " may be missing. Upgrade this proxy.",
+                        format);
                 return;
             }
             Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
@@ -190,7 +200,8 @@ public final class FleetExchange implements AutoCloseable {
             metrics.ifPresent(exchange -> exchange.table().markSharedMissing(groupId, maxSummaryBytes));
             log.warn(
                     "size",
-                    "Ignored the summary of a group from another proxy, because it is too large for the heap. Raise -Xmx.");
+                    "Ignored the summary of a group from another proxy, because it is too large for the heap. Raise"
+                            + " -Xmx.");
         } catch (IOException | RuntimeException e) {
             fleet.summaryIgnored();
             log.warn("receive", "Ignored the summary of a group from another proxy: {}", e.toString());

@@ -3,10 +3,12 @@ package dev.topoxy.filters.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.testkit.Heartbeats;
+import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -123,8 +125,22 @@ class FleetTest {
         assertThat(one.fleet.mayHaveMember(GROUP, "b")).isTrue();
 
         other.heartbeat("b", 0, 1);
-        other.messages.join("main", Map.of("fleet.topic", ""), "127.0.0.1:9");
+        other.messages.join("main", Map.of("fleet.topic", ""), new ProxiedCluster("127.0.0.1:9"));
         assertThat(other.fleet.mayHaveMember(GROUP, "a")).isTrue();
+    }
+
+    @Test
+    void a_message_of_an_unknown_version_is_logged_once() throws IOException {
+        one.heartbeat("a", 0, 0);
+        byte[] newer = one.messages.summary(GROUP).orElseThrow();
+        newer[0] = 2;
+        try (LogLines log = new LogLines(FleetExchange.class)) {
+            other.messages.receive(GROUP, newer);
+            other.messages.receive("other", newer);
+
+            assertThat(log.warnings()).singleElement().asString().contains("version 2 is unknown", "Upgrade");
+        }
+        assertThat(other.fleet.groupIds()).isEmpty();
     }
 
     @Test

@@ -46,7 +46,7 @@ final class StoreService extends AbstractDescriptionService {
 
     private boolean ask(AuthorizableRequestContext context, TopologyVersion topology) {
         String groupId = topology.groupId();
-        store.seen(groupId);
+        store.seen(groupId, topology.id());
         if (store.lacks(groupId, topology.id())) {
             return tracker.askForMissing(groupId, topology.id());
         }

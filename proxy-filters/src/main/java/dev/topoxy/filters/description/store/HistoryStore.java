@@ -203,6 +203,22 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         index.heartbeat(groupId, clock.millis());
     }
 
+    /** Records a heartbeat of a member whose topology has this id. Does not block. */
+    public final void seen(String groupId, Uuid baseId) {
+        seen(groupId);
+        if (claim(groupId, baseId)) {
+            sweeps.execute(() -> {
+                // If this fails, a later sweep stores the time.
+                CompletableFuture<Void> unused = storeLastSeen(groupId, clock.instant());
+            });
+        }
+    }
+
+    /** Returns whether a heartbeat of this topology must be stored now, because it shows whose document the store has. */
+    protected boolean claim(String groupId, Uuid baseId) {
+        return false;
+    }
+
     /** Returns whether the store is known to have no description of the group's topology with this id. */
     public final boolean lacks(String groupId, Uuid baseId) {
         return isLoaded()

@@ -41,6 +41,9 @@ public interface TopologyHistory {
         return Optional.empty();
     }
 
+    /** Passes on the id of the proxied cluster, for a store that other clusters may share. Does not block. */
+    default void learnClusterId(String clusterId) {}
+
     /**
      * Returns the descriptions of a group, newest first. May block while they are read.
      *

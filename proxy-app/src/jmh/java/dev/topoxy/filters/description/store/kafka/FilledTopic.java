@@ -1,4 +1,5 @@
 package dev.topoxy.filters.description.store.kafka;
+import java.util.Optional;
 
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.ManyGroups;
@@ -20,6 +21,6 @@ public final class FilledTopic {
                         0,
                         offset,
                         0,
-                        OptionalLong.empty()));
+                        OptionalLong.empty(), Optional.empty()));
     }
 }

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Messages between the proxies that use the same {@code kafka} store. They go through a topic that keeps them only for
- * a short time. A proxy receives the messages that are sent while it runs, including its own. Thread-safe.
+ * a short time. A proxy receives the messages that are sent while it runs, including its own, unless they name
+ * another cluster. Thread-safe.
  */
 public final class FleetTopic implements AutoCloseable {
 
@@ -19,8 +20,10 @@ public final class FleetTopic implements AutoCloseable {
             new RateLimitedLog(LoggerFactory.getLogger(FleetTopic.class), Duration.ofMinutes(1));
 
     private final SharedTopic topic;
+    private final ProxiedCluster cluster;
 
-    private FleetTopic(SharedTopic topic) {
+    private FleetTopic(ProxiedCluster cluster, SharedTopic topic) {
+        this.cluster = cluster;
         this.topic = topic;
     }
 
@@ -28,17 +31,21 @@ public final class FleetTopic implements AutoCloseable {
      * Connects to the topic in the background. If that fails, logs the reason and tries again.
      *
      * @param storeConfig settings of the store
-     * @param clusterServers bootstrap servers of the proxied cluster
      * @param receiver receives the group that a message is about, and the message, which may contain anything. Runs on
      *     one thread and must not throw an exception
      * @return the topic, or empty if the settings disable it
      */
     public static Optional<FleetTopic> open(
-            Map<String, ?> storeConfig, String clusterServers, BiConsumer<String, byte[]> receiver) {
-        return TopicSettings.fleet(storeConfig, clusterServers)
-                .map(settings -> new FleetTopic(new SharedTopic(
-                        settings,
-                        record -> record.value().ifPresent(message -> receiver.accept(record.key(), message)))));
+            Map<String, ?> storeConfig, ProxiedCluster cluster, BiConsumer<String, byte[]> receiver) {
+        return TopicSettings.fleet(storeConfig, cluster.servers())
+                .map(settings -> new FleetTopic(
+                        cluster,
+                        new SharedTopic(
+                                settings,
+                                cluster,
+                                record -> record.value()
+                                        .filter(message -> !cluster.isForeign(record))
+                                        .ifPresent(message -> receiver.accept(record.key(), message)))));
     }
 
     /**
@@ -51,7 +58,7 @@ public final class FleetTopic implements AutoCloseable {
         if (!topic.ready().isDone()) {
             return false;
         }
-        var record = new ProducerRecord<>(topic.name(), groupId, message);
+        var record = cluster.label(new ProducerRecord<>(topic.name(), groupId, message));
         CompletableFuture<TopicRecord> sent = topic.send(record).whenComplete((written, failure) -> {
             if (failure != null) {
                 log.warn(

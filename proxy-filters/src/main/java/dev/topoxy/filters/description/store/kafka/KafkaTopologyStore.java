@@ -1,8 +1,11 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.filters.description.store.Backlog;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.HistoryStore;
@@ -14,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -37,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * Keeps descriptions in a compacted topic. Every proxy with this store reads the whole topic and remembers the position
  * of each group's document. The order of the records in the topic decides which document is current, and all proxies
  * return the same one. Documents are cached in memory while there is plenty of room, and otherwise read from the topic
- * on demand. Calls wait until the topic has been read.
+ * on demand. Calls wait until the topic has been read. {@link KeyOwnership} separates clusters that share the topic.
  */
 public final class KafkaTopologyStore extends HistoryStore implements TopicDocuments.Store {
 
@@ -49,12 +54,13 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private static final Logger log = LoggerFactory.getLogger(KafkaTopologyStore.class);
 
-    private final String clusterServers;
+    private final ProxiedCluster cluster;
     private final Backlog writes;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
     private volatile @Nullable SharedTopic topic;
     private volatile @Nullable TopicDocuments documents;
+    private volatile @Nullable KeyOwnership ownership;
     private volatile boolean closed;
 
     /** Groups whose merged document has not been written yet. */
@@ -70,7 +76,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     public KafkaTopologyStore(String clusterServers, HeapShare share) {
         super(share, InstantSource.system());
         this.writes = new Backlog(share.capacity());
-        this.clusterServers = clusterServers;
+        this.cluster = new ProxiedCluster(clusterServers);
     }
 
     /** Returns the configuration keys of this store. The parameter is the same as for the constructor. */
@@ -81,16 +87,41 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     @Override
     public void configure(Map<String, ?> configs) {
         super.configure(configs);
-        TopicSettings settings = TopicSettings.of(configs, clusterServers);
-        var contents = new TopicDocuments(settings.topic(), history(), share(), new RecordLookup(settings), this);
+        TopicSettings settings = TopicSettings.of(configs, cluster.servers());
+        settings.clusterId().ifPresent(cluster::setId);
+        var keys = new KeyOwnership(cluster, settings.isInProxiedCluster());
+        ownership = keys;
+        var contents = new TopicDocuments(settings.topic(), history(), share(), new RecordLookup(settings), keys, this);
         documents = contents;
-        var opened = new SharedTopic(settings, contents);
+        var opened = new SharedTopic(settings, cluster, contents);
         topic = opened;
         try {
             opened.awaitUsable(settings.startTimeoutMs());
         } catch (TopicUnusableException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the proxied cluster. If the topic is elsewhere, the store waits until it learns the id. */
+    public ProxiedCluster cluster() {
+        return cluster;
+    }
+
+    @Override
+    public void learnClusterId(String clusterId) {
+        cluster.learnId(clusterId);
+    }
+
+    /** Asks the proxied cluster for its id if the topic is elsewhere, and if a client without settings can connect. */
+    public void askForClusterId(UpstreamSettings upstream) {
+        boolean isPlain = upstream.equals(UpstreamSettings.plain(upstream.bootstrapServers()));
+        if (isPlain && cluster.id().isEmpty() && !topic().isInProxiedCluster()) {
+            cluster.askForId();
+        }
+    }
+
+    private KeyOwnership ownership() {
+        return Objects.requireNonNull(ownership, "not configured");
     }
 
     private SharedTopic topic() {
@@ -108,7 +139,17 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected boolean mayContain(String groupId) {
-        return documents().isOmitted(groupId);
+        return documents().isOmitted(groupId) || documents().isNewer(groupId);
+    }
+
+    /** The id of a topology is derived from that of its cluster, so a document with this id is of the proxied cluster. */
+    @Override
+    protected boolean claim(String groupId, Uuid baseId) {
+        return ownership().isUnclaimed(groupId)
+                && summary(groupId)
+                        .filter(newest -> newest.baseId().equals(baseId))
+                        .isPresent()
+                && ownership().removeUnclaimed(groupId);
     }
 
     /**
@@ -125,7 +166,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private void writeMerged(String groupId) {
         unwritten.remove(groupId);
-        if (closed || documents().find(groupId).map(TopicDocument::complete).orElse(true)) {
+        // The earlier release that wrote an unclaimed document also writes the merged one.
+        if (closed
+                || ownership().isUnclaimed(groupId)
+                || documents().find(groupId).map(TopicDocument::complete).orElse(true)) {
             return;
         }
         CompletableFuture<Void> unused = fetch(groupId, Integer.MAX_VALUE)
@@ -153,47 +197,63 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private CompletableFuture<Void> put(GroupDocument document, Predicate<GroupDocument> mayShorten) {
         String groupId = document.groupId();
-        Optional<TopicDocument> before = documents().find(groupId);
+        Optional<RecordKey> writable = documents().keyToWrite(groupId);
+        if (writable.isEmpty()) {
+            return CompletableFuture.failedFuture(unreadable(groupId));
+        }
+        RecordKey key = writable.get();
+        Optional<TopicDocument> before = documents().find(groupId).filter(known -> known.isAt(key));
         long after = before.map(known -> known.after(document)).orElse(TopicDocument.AFTER_NONE);
-        return writeFitting(document, after, mayShorten)
+        return writeFitting(key, document, after, mayShorten)
                 .thenCompose(record -> before.isEmpty() || before.get().partition() == record.partition()
                         ? CompletableFuture.completedFuture(null)
-                        : clear(topologyKey(groupId), Optional.of(before.get().partition())));
+                        : clear(key, Optional.of(before.get().partition())));
     }
 
-    private CompletableFuture<Void> clear(String key, Optional<Integer> partition) {
-        return topic().write(new ProducerRecord<>(topic().name(), partition.orElse(null), key, null))
+    private DescriptionStoreException unreadable(String groupId) {
+        return new DescriptionStoreException(
+                documents().isNewer(groupId)
+                        ? "A newer version of Topoxy has stored the descriptions of this group in topic "
+                                + topic().name() + ". They are kept unchanged. Upgrade this proxy."
+                        : "The record of this group in topic " + topic().name()
+                                + " is damaged. Write a tombstone for the key "
+                                + LogText.quoted(ownership().qualified(groupId).text()) + ".");
+    }
+
+    private CompletableFuture<Void> clear(RecordKey key, Optional<Integer> partition) {
+        return topic().write(new ProducerRecord<>(topic().name(), partition.orElse(null), key.text(), null))
                 .thenAccept(cleared -> {});
     }
 
     /** Writes the document. If it is too large for the topic, writes only its newest versions. */
     private CompletableFuture<TopicRecord> writeFitting(
-            GroupDocument document, long after, Predicate<GroupDocument> mayShorten) {
-        return writes.run(document.jsonBytes(), () -> write(document, after)).exceptionallyCompose(failure -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (!(cause instanceof RecordTooLargeException)) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            return mayShorten.test(document)
-                    ? writeFitting(document.shortened(), after, mayShorten)
-                            .whenComplete((written, again) -> warnAboutShortening(written))
-                    : tooLarge(GroupDocumentJson.write(document).length);
-        });
+            RecordKey key, GroupDocument document, long after, Predicate<GroupDocument> mayShorten) {
+        return writes.run(document.jsonBytes(), () -> write(key, document, after))
+                .exceptionallyCompose(failure -> {
+                    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                    if (!(cause instanceof RecordTooLargeException)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    return mayShorten.test(document)
+                            ? writeFitting(key, document.shortened(), after, mayShorten)
+                                    .whenComplete((written, again) -> warnAboutShortening(document.groupId(), written))
+                            : tooLarge(GroupDocumentJson.write(document).length);
+                });
     }
 
-    private CompletableFuture<TopicRecord> write(GroupDocument document, long after) {
-        var record = new ProducerRecord<>(
-                topic().name(), topologyKey(document.groupId()), GroupDocumentJson.write(document));
+    private CompletableFuture<TopicRecord> write(RecordKey key, GroupDocument document, long after) {
+        var record = new ProducerRecord<>(topic().name(), key.text(), GroupDocumentJson.write(document));
         TopicRecord.addAfter(record, after);
-        return topic().write(record);
+        return topic().write(cluster.label(record));
     }
 
-    private void warnAboutShortening(@Nullable TopicRecord record) {
+    private void warnAboutShortening(String groupId, @Nullable TopicRecord record) {
         if (record != null) {
             warnings.warn(
-                    "shortened",
-                    "The history of a group is larger than topic {} allows. Removed the oldest descriptions. Raise"
+                    groupId,
+                    "The history of group {} is larger than topic {} allows. Removed the oldest descriptions. Raise"
                             + " max.message.bytes of the topic, or lower history in plugin.config.",
+                    LogText.quoted(groupId),
                     topic().name());
         }
     }
@@ -214,15 +274,28 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Void> delete(String groupId) {
-        Optional<Integer> partition = documents().find(groupId).map(TopicDocument::partition);
-        if (partition.isEmpty() && !documents().isOmitted(groupId)) {
-            return CompletableFuture.completedFuture(null);
+        if (documents().isNewer(groupId)) {
+            return CompletableFuture.failedFuture(unreadable(groupId));
         }
-        return clear(topologyKey(groupId), partition).thenCompose(cleared -> clear(seenKey(groupId), partition));
+        Optional<Integer> partition = documents().find(groupId).map(TopicDocument::partition);
+        Instant expiry = Instant.now().minusMillis(settings().expiryMs());
+        boolean hasExpired = summary(groupId)
+                .filter(group -> group.lastSeen().isBefore(expiry))
+                .isPresent();
+        List<RecordKey> keys = documents().keysToDelete(groupId, hasExpired);
+        if (keys.isEmpty()) {
+            documents().abandon(groupId);
+        }
+        return CompletableFuture.allOf(keys.stream()
+                .map(key -> clear(key, partition).thenCompose(cleared -> clear(key.seen(), partition)))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
     protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
+        if (documents().isNewer(groupId)) {
+            return CompletableFuture.failedFuture(unreadable(groupId));
+        }
         if (documents().isOmitted(groupId)) {
             return CompletableFuture.failedFuture(new StoreFullException("Topic " + topic().name()
                     + " has more groups than fit into memory, and this group is not loaded. Raise -Xmx."));
@@ -242,8 +315,9 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
             return CompletableFuture.completedFuture(null);
         }
         byte[] value = seen.toString().getBytes(StandardCharsets.UTF_8);
-        int partition = found.get().partition();
-        return topic().write(new ProducerRecord<>(topic().name(), partition, seenKey(groupId), value))
+        RecordKey key = documents().keyOf(groupId, found.get()).seen();
+        var record = new ProducerRecord<>(topic().name(), found.get().partition(), key.text(), value);
+        return topic().write(ownership().isUnclaimed(groupId) ? record : cluster.label(record))
                 .thenAccept(written -> {});
     }
 
@@ -255,14 +329,6 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     @Override
     public Optional<TopologyHistory.Lag> lag() {
         return Optional.of(topic().lag());
-    }
-
-    private static String topologyKey(String groupId) {
-        return new RecordKey(RecordKey.Kind.TOPOLOGY, groupId).text();
-    }
-
-    private static String seenKey(String groupId) {
-        return new RecordKey(RecordKey.Kind.SEEN, groupId).text();
     }
 
     @Override

@@ -2,32 +2,63 @@ package dev.topoxy.filters.description.store.kafka;
 
 import java.util.Optional;
 
-/** The key of a record: the prefix of its kind, which ends with a colon, and the group id. */
-record RecordKey(Kind kind, String groupId) {
+/**
+ * The key of a record. A plain key, such as {@code topology:orders}, is the same for all clusters and is read by all
+ * releases. A qualified key, such as {@code topology@MkU3OEVBNTcwNTJENDM2Qk:orders}, is only read by the proxies of the
+ * cluster with that id.
+ *
+ * @param clusterId the cluster of a qualified key; empty for a plain key
+ */
+record RecordKey(Kind kind, Optional<String> clusterId, String groupId) {
 
     /** The content of a record. */
     enum Kind {
         /** The value is the group's document. A record without a value deletes the group. */
-        TOPOLOGY("topology:"),
+        TOPOLOGY("topology"),
         /** The value is the time at which a member of the group was last seen. */
-        SEEN("seen:");
+        SEEN("seen");
 
-        private final String prefix;
+        private final String word;
 
-        Kind(String prefix) {
-            this.prefix = prefix;
+        Kind(String word) {
+            this.word = word;
         }
     }
 
-    String text() {
-        return kind.prefix + groupId;
+    /** Returns the plain key of a group's document. */
+    static RecordKey plain(String groupId) {
+        return new RecordKey(Kind.TOPOLOGY, Optional.empty(), groupId);
     }
 
-    /** Parses a key. Returns empty if this version does not know its kind. */
-    static Optional<RecordKey> of(String text) {
+    /** Returns the qualified key of a group's document. */
+    static RecordKey qualified(String clusterId, String groupId) {
+        return new RecordKey(Kind.TOPOLOGY, Optional.of(clusterId), groupId);
+    }
+
+    boolean isQualified() {
+        return clusterId.isPresent();
+    }
+
+    /** Returns the key of the time at which the group of this document was last seen. */
+    RecordKey seen() {
+        return new RecordKey(Kind.SEEN, clusterId, groupId);
+    }
+
+    String text() {
+        return prefix(kind, clusterId) + groupId;
+    }
+
+    private static String prefix(Kind kind, Optional<String> clusterId) {
+        return kind.word + clusterId.map(id -> "@" + id).orElse("") + ":";
+    }
+
+    /** Parses a key. Returns empty if this version does not know its kind, or if it names another cluster. */
+    static Optional<RecordKey> of(String text, String clusterId) {
         for (Kind kind : Kind.values()) {
-            if (text.startsWith(kind.prefix)) {
-                return Optional.of(new RecordKey(kind, text.substring(kind.prefix.length())));
+            Optional<String> qualifier = text.startsWith(kind.word + "@") ? Optional.of(clusterId) : Optional.empty();
+            String prefix = prefix(kind, qualifier);
+            if (text.startsWith(prefix)) {
+                return Optional.of(new RecordKey(kind, qualifier, text.substring(prefix.length())));
             }
         }
         return Optional.empty();

@@ -33,6 +33,7 @@ final class SharedTopic implements AutoCloseable {
     /** Time until the topic is checked again if only an operator can make it usable. */
     private static final long UNUSABLE_PAUSE_MS = 30_000;
 
+    private static final long CLUSTER_ID_PAUSE_MS = 100;
     private static final long READ_BACK_MS = 1_000;
     private static final int COMPLETION_THREADS = 2;
     /** How often to check whether the topic was deleted or replaced. */
@@ -43,6 +44,7 @@ final class SharedTopic implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
 
     private final TopicSettings settings;
+    private final ProxiedCluster cluster;
     private final Sink sink;
     private final TopicWriter writer;
     private final ReadPositions positions = new ReadPositions();
@@ -87,8 +89,9 @@ final class SharedTopic implements AutoCloseable {
         default void startOver() {}
     }
 
-    /** Starts reading the topic. */
-    SharedTopic(TopicSettings settings, Sink sink) {
+    /** Starts reading the topic as soon as the id of the cluster is known. */
+    SharedTopic(TopicSettings settings, ProxiedCluster cluster, Sink sink) {
+        this.cluster = cluster;
         this.settings = settings;
         this.sink = sink;
         this.warnings = new RateLimitedLog(log, settings.purpose().warningInterval());
@@ -167,6 +170,10 @@ final class SharedTopic implements AutoCloseable {
         return writer.write(record);
     }
 
+    boolean isInProxiedCluster() {
+        return settings.isInProxiedCluster();
+    }
+
     String name() {
         return settings.topic();
     }
@@ -187,8 +194,9 @@ final class SharedTopic implements AutoCloseable {
         boolean truncated = false;
         while (!isClosed()) {
             try {
-                Uuid id = TopicSetup.ensure(settings);
+                Uuid id = TopicSetup.ensure(settings, cluster);
                 usable.complete(null);
+                awaitClusterId();
                 if (truncated || (before.isPresent() && !before.get().equals(id))) {
                     positions.startOver();
                     sink.startOver();
@@ -212,6 +220,21 @@ final class SharedTopic implements AutoCloseable {
                 return;
             }
             pause(RETRY_BACKOFF.delayMs(attempt++));
+        }
+    }
+
+    private void awaitClusterId() {
+        for (long waitedMs = 0; cluster.id().isEmpty() && !isClosed(); waitedMs += CLUSTER_ID_PAUSE_MS) {
+            if (waitedMs > settings.startTimeoutMs()) {
+                warnings.warn(
+                        "id",
+                        "The id of the proxied cluster is unknown until a client connects, so the {} in topic {} are"
+                                + " not available yet. To avoid this, set {} in plugin.config.",
+                        settings.purpose().content(),
+                        settings.topic(),
+                        TopicSettings.CLUSTER_ID);
+            }
+            pause(CLUSTER_ID_PAUSE_MS);
         }
     }
 

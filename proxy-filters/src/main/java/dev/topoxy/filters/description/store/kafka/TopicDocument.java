@@ -6,16 +6,23 @@ import dev.topoxy.filters.description.store.GroupDocument;
  * The position of a group's document in the topic.
  *
  * @param digest the digest of the newest description
+ * @param qualified whether the record has the qualified key
  * @param complete false if the merged document has more versions than the record. This happens when two proxies write at the same
  *     time, because the later record lacks the versions of the other one
  */
-record TopicDocument(String digest, int partition, long offset, long timestampMs, boolean complete) {
+record TopicDocument(String digest, boolean qualified, int partition, long offset, long timestampMs, boolean complete) {
 
     /** Value of {@link TopicRecord#after} if the writer had no document of the group. */
     static final long AFTER_NONE = -1;
 
-    static TopicDocument of(String digest, TopicRecord record, boolean complete) {
-        return new TopicDocument(digest, record.partition(), record.offset(), record.timestampMs(), complete);
+    static TopicDocument of(String digest, RecordKey key, TopicRecord record, boolean complete) {
+        return new TopicDocument(
+                digest, key.isQualified(), record.partition(), record.offset(), record.timestampMs(), complete);
+    }
+
+    /** Returns whether the record of this document has the key, which must be of the same group. */
+    boolean isAt(RecordKey key) {
+        return qualified == key.isQualified();
     }
 
     /**

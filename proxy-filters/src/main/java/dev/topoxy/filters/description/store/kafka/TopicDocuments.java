@@ -2,8 +2,10 @@ package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DamagedDocumentException;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -14,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The documents in the topic. The order of the records decides which document is current, and every reader gets the
  * same result. The position of each document is kept in memory, with a copy of the document while there is plenty of
- * room. If two proxies write a group's document at the same time, both documents are merged. Thread-safe.
+ * room. If two proxies write a group's document at the same time, both documents are merged. A document
+ * with a qualified key takes precedence over one with the plain key. Thread-safe.
  */
 final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
@@ -38,6 +43,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private final int history;
     private final HeapShare share;
     private final Records records;
+    private final KeyOwnership ownership;
     private final Store store;
 
     /** One position for each group in the index of the store, which bounds this map. */
@@ -45,7 +51,11 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
 
-    private final OmittedGroups omitted = new OmittedGroups();
+    /** Documents that did not fit into memory. */
+    private volatile SkippedRecords omitted = new SkippedRecords();
+
+    /** While the topic is read again, the documents that did not fit before. */
+    private volatile SkippedRecords omittedBefore = new SkippedRecords();
 
     /** Copies of documents that can be read from the topic again. */
     private final BoundedMap<TopicDocument, PackedJson> copies;
@@ -95,13 +105,14 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      * @param history the maximum number of versions in a merged document
      * @param records closed with this object
      */
-    TopicDocuments(String topic, int history, HeapShare share, Records records, Store store) {
+    TopicDocuments(String topic, int history, HeapShare share, Records records, KeyOwnership ownership, Store store) {
         this.topic = topic;
         this.history = history;
         this.share = share;
         this.copies = new BoundedMap<>(share.part(4));
         this.unwritten = new BoundedMap<>(share);
         this.records = records;
+        this.ownership = ownership;
         this.store = store;
     }
 
@@ -111,7 +122,67 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     /** Returns whether the topic may have a document of the group that did not fit into memory. */
     boolean isOmitted(String groupId) {
-        return !held.containsKey(groupId) && omitted.mayHave(groupId);
+        return !held.containsKey(groupId) && keys(groupId).anyMatch(this::isOmitted);
+    }
+
+    private boolean isOmitted(RecordKey key) {
+        return omitted.mayHave(key) || omittedBefore.mayHave(key);
+    }
+
+    private Stream<RecordKey> keys(String groupId) {
+        return Stream.of(RecordKey.plain(groupId), ownership.qualified(groupId));
+    }
+
+    RecordKey keyOf(String groupId, TopicDocument document) {
+        return document.qualified() ? ownership.qualified(groupId) : RecordKey.plain(groupId);
+    }
+
+    /** Returns whether the group's current document may have a format that this version cannot read. */
+    boolean isNewer(String groupId) {
+        boolean isQualified = find(groupId).filter(TopicDocument::qualified).isPresent();
+        return ownership.isNewer(ownership.qualified(groupId))
+                || (!isQualified && ownership.isNewer(RecordKey.plain(groupId)));
+    }
+
+    /** Returns the key for the next document of a group. Empty if that would replace a record that cannot be read. */
+    Optional<RecordKey> keyToWrite(String groupId) {
+        return isNewer(groupId)
+                ? Optional.empty()
+                : keys(groupId).filter(this::mayChange).findFirst();
+    }
+
+    /** Returns the keys that may have a document of the group, and that this proxy may delete. */
+    List<RecordKey> keysToDelete(String groupId, boolean hasExpired) {
+        TopicDocument found = held.get(groupId);
+        return keys(groupId)
+                .filter(key -> found == null ? isOmitted(key) : found.isAt(key))
+                // The proxies of all clusters keep an unclaimed document from expiring.
+                .filter(key -> hasExpired ? !ownership.isUnreadable(key) : mayChange(key))
+                .toList();
+    }
+
+    private boolean mayChange(RecordKey key) {
+        if (ownership.isUnreadable(key)) {
+            return false;
+        }
+        if (key.isQualified()) {
+            return true;
+        }
+        TopicDocument found = held.get(key.groupId());
+        if (found == null) {
+            return !ownership.isTaken(key) && !(isOmitted(key) && ownership.requiresClaim());
+        }
+        return !found.qualified() && !(ownership.isUnclaimed(key.groupId()) && ownership.requiresClaim());
+    }
+
+    /** Stops using the group's document, which stays in the topic. */
+    synchronized void abandon(String groupId) {
+        find(groupId).ifPresent(document -> {
+            if (!document.qualified()) {
+                ownership.markTaken(groupId, document.partition());
+            }
+            remove(groupId);
+        });
     }
 
     /**
@@ -132,7 +203,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
                     dropDeleted(groupId, found);
                 }
             } catch (DamagedDocumentException e) {
-                damaged(found.partition(), found.offset(), e);
+                damaged(keyOf(groupId, found), found.partition(), found.offset(), e);
                 drop(groupId, found);
             }
         }
@@ -165,6 +236,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void drop(String groupId, TopicDocument document) {
         if (held.remove(groupId, document)) {
+            ownership.removeUnclaimed(groupId);
             release(document);
         }
     }
@@ -178,18 +250,18 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private void remove(String groupId) {
         release(held.remove(groupId));
+        ownership.removeUnclaimed(groupId);
         store.unregister(groupId);
     }
 
     @Override
     public synchronized void read(TopicRecord record) {
-        RecordKey.of(record.key()).ifPresent(key -> {
+        boolean isForeign = ownership.noteIfForeign(record);
+        ownership.keyOf(record).ifPresent(key -> {
             if (key.kind() == RecordKey.Kind.SEEN) {
-                record.value().ifPresent(value -> readSeen(key.groupId(), value));
-            } else if (record.value().isPresent()) {
-                readDocument(key.groupId(), record.value().get(), record);
+                record.value().ifPresent(value -> readSeen(key, value, record, isForeign));
             } else {
-                readTombstone(key.groupId(), record);
+                readTopology(key, record, isForeign);
             }
         });
     }
@@ -197,9 +269,10 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     /** Ignores groups that are neither in memory nor omitted. A later record in the topic has deleted them. */
     @Override
     public synchronized void readAgain(TopicRecord record) {
-        boolean isOfInterest = RecordKey.of(record.key())
+        boolean isOfInterest = ownership
+                .keyOf(record)
                 .map(RecordKey::groupId)
-                .filter(groupId -> held.containsKey(groupId) || omitted.mayHave(groupId))
+                .filter(groupId -> held.containsKey(groupId) || isOmitted(groupId))
                 .isPresent();
         if (isOfInterest) {
             read(record);
@@ -217,6 +290,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private synchronized void clear() {
         omitted.clear();
+        omittedBefore.clear();
+        ownership.clear();
         held.keySet().forEach(this::remove);
     }
 
@@ -229,7 +304,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     @Override
     public synchronized void readAll() {
-        omitted.readAll();
+        omittedBefore.clear();
         if (!omitted.isEmpty()) {
             log.warn(
                     "Topic {} has more groups than fit into memory. Loaded {} groups. The descriptions of the others"
@@ -240,62 +315,92 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     @Override
-    public boolean shouldReread() {
+    public synchronized boolean shouldReread() {
         if (omitted.isEmpty() || !hasRoom()) {
             return false;
         }
-        omitted.readingAgain();
+        omittedBefore = omitted;
+        omitted = new SkippedRecords();
         return true;
     }
 
-    private void readDocument(String groupId, byte[] json, TopicRecord record) {
-        Optional<TopicDocument> before = find(groupId);
+    private void readTopology(RecordKey key, TopicRecord record, boolean isForeign) {
+        String groupId = key.groupId();
+        Optional<TopicDocument> before = find(groupId).filter(document -> document.isAt(key));
+        omitted.remove(key, record.partition());
         if (before.isPresent() && before.get().supersedes(record)) {
             return;
         }
+        ownership.unmark(key, record.partition());
+        boolean isShadowed = before.isEmpty() && held.containsKey(groupId);
+        if (record.value().isEmpty()) {
+            // A tombstone in another partition only deletes a record from before the number of partitions changed.
+            before.filter(document -> document.partition() == record.partition())
+                    .ifPresent(deleted -> remove(groupId));
+        } else if (!key.isQualified() && (isForeign || isShadowed)) {
+            ownership.markTaken(groupId, record.partition());
+            before.ifPresent(replaced -> remove(groupId));
+        } else {
+            readDocument(key, before, record.value().get(), record);
+        }
+    }
+
+    private void readDocument(RecordKey key, Optional<TopicDocument> before, byte[] json, TopicRecord record) {
         try {
-            if (groupId.length() > MAX_ID_CHARS) {
+            if (key.groupId().length() > MAX_ID_CHARS) {
                 throw new DamagedDocumentException("the group id is too long");
             }
             Optional<GroupSummary> summary = GroupDocumentJson.readSummary(json);
             if (summary.isEmpty()) {
+                ownership.markNewer(key, record.partition());
+                remove(key.groupId());
                 warnings.warn(
                         "newer",
-                        "Topic {} contains records of a newer version of Topoxy. Ignored them. Upgrade this proxy.",
-                        topic);
-            } else if (!summary.get().groupId().equals(groupId)) {
+                        "Topic {} contains records of a newer version of Topoxy, such as that of group {}. They stay"
+                                + " unchanged, and their descriptions are unavailable at this proxy. Upgrade it.",
+                        topic,
+                        LogText.quoted(key.groupId()));
+            } else if (!summary.get().groupId().equals(key.groupId())) {
                 throw new DamagedDocumentException("the key belongs to a different group");
             } else {
-                hold(before, json, summary.get(), record);
+                hold(key, before, json, summary.get(), record);
             }
         } catch (DamagedDocumentException e) {
-            damaged(record.partition(), record.offset(), e);
+            damaged(key, record.partition(), record.offset(), e);
         }
     }
 
-    private void hold(Optional<TopicDocument> before, byte[] json, GroupSummary summary, TopicRecord record)
+    private void hold(
+            RecordKey key, Optional<TopicDocument> before, byte[] json, GroupSummary summary, TopicRecord record)
             throws DamagedDocumentException {
+        String groupId = summary.groupId();
+        if (before.isEmpty()) {
+            find(groupId).ifPresent(plain -> ownership.markTaken(groupId, plain.partition()));
+        }
+        if (key.isQualified() || record.clusterId().isPresent()) {
+            ownership.removeUnclaimed(groupId);
+        } else {
+            ownership.markUnclaimed(groupId);
+        }
         if (before.isPresent() && before.get().isUnknownTo(record)) {
             Optional<GroupDocument> merged = merged(before.get(), json);
-            if (merged.isPresent() && holdMerged(merged.get(), record)) {
+            if (merged.isPresent() && holdMerged(merged.get(), key, record)) {
                 return;
             }
         }
-        String groupId = summary.groupId();
-        TopicDocument document = TopicDocument.of(summary.digest(), record, true);
+        TopicDocument document = TopicDocument.of(summary.digest(), key, record, true);
         copy(document, json);
         // The document comes first, because readers remove groups without a document from the index.
         TopicDocument previous = held.put(groupId, document);
         if (store.register(summary)) {
-            omitted.remove(groupId);
             release(previous);
             return;
         }
-        omitted.add(groupId);
-        release(document);
+        omitted.add(key, record.partition());
         if (previous == null) {
-            held.remove(groupId, document);
+            drop(groupId, document);
         } else {
+            release(document);
             held.put(groupId, previous);
         }
     }
@@ -314,9 +419,9 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
-    private boolean holdMerged(GroupDocument merged, TopicRecord record) {
+    private boolean holdMerged(GroupDocument merged, RecordKey key, TopicRecord record) {
         GroupSummary summary = merged.summary();
-        TopicDocument document = TopicDocument.of(summary.digest(), record, false);
+        TopicDocument document = TopicDocument.of(summary.digest(), key, record, false);
         if (!unwritten.tryPut(document, PackedJson.of(GroupDocumentJson.write(merged)))) {
             return false;
         }
@@ -332,25 +437,37 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         if (json.isEmpty()) {
             return Optional.empty();
         }
-        Optional<GroupDocument> older = GroupDocumentJson.read(json.get(), Integer.MAX_VALUE);
-        Optional<GroupDocument> newer = GroupDocumentJson.read(later);
-        return older.isEmpty() || newer.isEmpty()
-                ? Optional.empty()
-                : Optional.of(newer.get().mergedWith(older.get(), history))
-                        .filter(merged -> !merged.versions().equals(newer.get().versions())
-                                || !merged.rejected().equals(newer.get().rejected()));
-    }
-
-    private void readTombstone(String groupId, TopicRecord record) {
-        omitted.remove(groupId);
-        TopicDocument before = held.get(groupId);
-        // A tombstone in another partition only deletes a record from before the number of partitions changed.
-        if (before != null && before.partition() == record.partition() && before.offset() < record.offset()) {
-            remove(groupId);
+        try {
+            Optional<GroupDocument> older = GroupDocumentJson.read(json.get(), Integer.MAX_VALUE);
+            Optional<GroupDocument> newer = GroupDocumentJson.read(later);
+            return older.isEmpty() || newer.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(newer.get().mergedWith(older.get(), history))
+                            .filter(merged -> !merged.versions()
+                                            .equals(newer.get().versions())
+                                    || !merged.rejected().equals(newer.get().rejected()));
+        } catch (DescriptionStoreException e) {
+            warnings.warn(
+                    "merge",
+                    "Cannot merge two records of topic {}. Using the later one: {}",
+                    topic,
+                    String.valueOf(e.getMessage()));
+            return Optional.empty();
         }
     }
 
-    private void readSeen(String groupId, byte[] value) {
+    /** Reads the time of a heartbeat. If the record names a cluster, it also claims the document before it. */
+    private void readSeen(RecordKey key, byte[] value, TopicRecord record, boolean isForeign) {
+        String groupId = key.groupId();
+        TopicDocument document = held.get(groupId);
+        if (document == null || !document.isAt(key)) {
+            return;
+        }
+        boolean isClaim = record.clusterId().isPresent() && !document.supersedes(record);
+        if (isClaim && ownership.removeUnclaimed(groupId) && isForeign) {
+            abandon(groupId);
+            return;
+        }
         try {
             store.updateLastSeen(groupId, Instant.parse(new String(value, StandardCharsets.UTF_8)));
         } catch (DateTimeException e) {
@@ -358,7 +475,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         }
     }
 
-    private void damaged(int partition, long offset, DamagedDocumentException problem) {
+    private void damaged(RecordKey key, int partition, long offset, DamagedDocumentException problem) {
+        ownership.markDamaged(key, partition);
         warnings.warn(
                 "damaged",
                 "Ignored a damaged record in topic {}, partition {}, offset {}: {}",

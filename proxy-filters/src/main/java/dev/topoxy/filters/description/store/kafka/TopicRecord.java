@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -16,9 +17,19 @@ import org.apache.kafka.common.header.Headers;
  * @param timestampMs the time of the write, in milliseconds since the epoch
  * @param after the offset of the last record with this key that the writer knew, or -1 if it knew none; empty if the
  *     writer did not specify it
+ * @param clusterId the cluster that the record belongs to; empty if the writer did not specify it
  */
 record TopicRecord(
-        String key, Optional<byte[]> value, int partition, long offset, long timestampMs, OptionalLong after) {
+        String key,
+        Optional<byte[]> value,
+        int partition,
+        long offset,
+        long timestampMs,
+        OptionalLong after,
+        Optional<String> clusterId) {
+
+    /** The name of the header that contains {@link #clusterId}. */
+    static final String CLUSTER = "cluster";
 
     /** The name of the header that contains {@link #after}. */
     private static final String AFTER = "after";
@@ -30,7 +41,8 @@ record TopicRecord(
                 record.partition(),
                 record.offset(),
                 record.timestamp(),
-                after(record.headers()));
+                after(record.headers()),
+                clusterId(record.headers()));
     }
 
     /** Returns the record as it was written. */
@@ -41,7 +53,14 @@ record TopicRecord(
                 written.partition(),
                 written.offset(),
                 written.timestamp(),
-                after(record.headers()));
+                after(record.headers()),
+                clusterId(record.headers()));
+    }
+
+    private static Optional<String> clusterId(Headers headers) {
+        return Optional.ofNullable(headers.lastHeader(CLUSTER))
+                .map(Header::value)
+                .map(id -> new String(id, StandardCharsets.UTF_8));
     }
 
     private static OptionalLong after(Headers headers) {

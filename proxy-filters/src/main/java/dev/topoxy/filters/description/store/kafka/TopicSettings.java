@@ -31,6 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * @param replicationFactor the replication factor if the topic is created; -1 for the broker's default
  * @param maxMessageBytes {@code max.message.bytes} if the topic is created
  * @param startTimeoutMs how long the proxy waits for the topic when it starts, in milliseconds
+ * @param isInProxiedCluster whether the clients use the bootstrap servers of the proxied cluster
+ * @param clusterId the id of the proxied cluster, if it is configured
  */
 record TopicSettings(
         Purpose purpose,
@@ -39,6 +41,8 @@ record TopicSettings(
         short replicationFactor,
         int maxMessageBytes,
         long startTimeoutMs,
+        boolean isInProxiedCluster,
+        Optional<String> clusterId,
         Map<String, Object> admin,
         Map<String, Object> producer,
         Map<String, Object> consumer) {
@@ -49,6 +53,7 @@ record TopicSettings(
     static final String REPLICATION_FACTOR = "replication.factor";
     static final String MAX_MESSAGE_BYTES = "max.message.bytes";
     static final String START_TIMEOUT_MS = "start.timeout.ms";
+    static final String CLUSTER_ID = "cluster.id";
 
     private static final String CLIENT = "client.";
     private static final String ADMIN = "admin.";
@@ -157,7 +162,13 @@ record TopicSettings(
                     ConfigDef.Type.STRING,
                     "",
                     Importance.MEDIUM,
-                    "Brokers of the cluster that has the topic. By default, the brokers of the proxied cluster.");
+                    "Brokers of the cluster that has the topic. By default, the brokers of the proxied cluster.")
+            .define(
+                    CLUSTER_ID,
+                    ConfigDef.Type.STRING,
+                    "",
+                    Importance.LOW,
+                    "Id of the proxied cluster. By default, the id that its brokers report.");
 
     TopicSettings {
         admin = Map.copyOf(admin);
@@ -206,6 +217,7 @@ record TopicSettings(
         common.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000);
         common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
         common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 5_000);
+        Map<String, Object> admin = adminSettings(config, common);
         var settings = new TopicSettings(
                 Purpose.DESCRIPTIONS,
                 config.getString(TOPIC),
@@ -213,7 +225,9 @@ record TopicSettings(
                 replicas,
                 config.getInt(MAX_MESSAGE_BYTES),
                 config.getLong(START_TIMEOUT_MS),
-                adminSettings(config, common),
+                clusterServers.equals(admin.get(BOOTSTRAP_SERVERS)),
+                Optional.of(config.getString(CLUSTER_ID)).filter(id -> !id.isEmpty()),
+                admin,
                 producerSettings(config, common),
                 consumerSettings(config, common));
         settings.checkClientSettings();
@@ -234,6 +248,8 @@ record TopicSettings(
                 store.replicationFactor,
                 store.maxMessageBytes,
                 store.startTimeoutMs,
+                store.isInProxiedCluster,
+                store.clusterId,
                 store.admin,
                 store.producer,
                 store.consumer));

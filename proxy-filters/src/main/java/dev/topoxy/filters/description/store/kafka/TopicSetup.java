@@ -52,12 +52,18 @@ final class TopicSetup {
     /**
      * Creates the topic if it does not exist. Blocks up to the timeouts of the admin client.
      *
+     * @param cluster gets its id if it has the topic, and if the settings do not name one
      * @return the id of the topic, which changes if the topic is deleted and created again
      * @throws ExecutionException if the cluster currently cannot be reached; a retry may succeed
      */
-    static Uuid ensure(TopicSettings settings) throws TopicUnusableException, ExecutionException, InterruptedException {
+    static Uuid ensure(TopicSettings settings, ProxiedCluster cluster)
+            throws TopicUnusableException, ExecutionException, InterruptedException {
         try (Admin admin = Admin.create(settings.admin())) {
-            return new TopicSetup(admin, settings).ensure();
+            Uuid topicId = new TopicSetup(admin, settings).ensure();
+            if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
+                Optional.ofNullable(admin.describeCluster().clusterId().get()).ifPresent(cluster::setId);
+            }
+            return topicId;
         }
     }
 

@@ -31,7 +31,12 @@ class TopicDocumentsFuzzTest {
     private final Set<String> everKnown = new TreeSet<>();
     private final HeapShare share = HeapShare.ofBytes(1 << 20);
     private final TopicDocuments held = new TopicDocuments(
-            "t", HISTORY, share, (partition, offset) -> Optional.empty(), new TopicDocuments.Store() {
+            "t",
+            HISTORY,
+            share,
+            (partition, offset) -> Optional.empty(),
+            ReadTopic.ownership(true),
+            new TopicDocuments.Store() {
                 @Override
                 public boolean register(GroupSummary summary) {
                     known.add(summary.groupId());
@@ -100,9 +105,15 @@ class TopicDocumentsFuzzTest {
         };
         List<byte[]> parts = split(Arrays.copyOfRange(bytes, 1, bytes.length), END_OF_KEY);
         String key = new String(parts.get(0), StandardCharsets.UTF_8);
-        RecordKey.of(key).ifPresent(read -> assertThat(read.text()).isEqualTo(key));
+        RecordKey.of(key, ReadTopic.HERE)
+                .ifPresent(read -> assertThat(read.text()).isEqualTo(key));
         Optional<byte[]> value = parts.size() > 1 ? Optional.of(parts.get(1)) : Optional.empty();
-        return new TopicRecord(key, value, partition, offset, bytes[0], after);
+        Optional<String> cluster = switch (bytes[0] >> 5 & 3) {
+            case 2 -> Optional.of(ReadTopic.HERE);
+            case 3 -> Optional.of("there");
+            default -> Optional.empty();
+        };
+        return new TopicRecord(key, value, partition, offset, bytes[0], after, cluster);
     }
 
     private static List<byte[]> split(byte[] bytes, byte end) {

@@ -38,7 +38,7 @@ class TopicDocumentsTest {
     private TopicDocuments held = documents();
 
     private TopicDocuments documents() {
-        return new TopicDocuments("t", 10, share, this::lookUp, new TopicDocuments.Store() {
+        return new TopicDocuments("t", 10, share, this::lookUp, ReadTopic.ownership(true), new TopicDocuments.Store() {
             @Override
             public boolean register(GroupSummary summary) {
                 return maxGroups-- > 0;
@@ -95,7 +95,8 @@ class TopicDocumentsTest {
     private void read(long offset, OptionalLong after, GroupDocument document) {
         byte[] json = GroupDocumentJson.write(document);
         topic.put(offset, json);
-        held.read(new TopicRecord("topology:" + document.groupId(), Optional.of(json), 0, offset, 0, after));
+        held.read(new TopicRecord(
+                "topology:" + document.groupId(), Optional.of(json), 0, offset, 0, after, Optional.empty()));
     }
 
     private void read(long offset, long after, GroupDocument document) {
@@ -214,7 +215,7 @@ class TopicDocumentsTest {
     @Test
     void an_old_deletion_does_not_remove_a_recreated_group_when_the_topic_is_read_again() {
         read(7, -1, document(version(1, "a")));
-        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 3, 0, OptionalLong.empty()));
+        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 3, 0, OptionalLong.empty(), Optional.empty()));
         assertHistory("a");
     }
 
@@ -240,7 +241,7 @@ class TopicDocumentsTest {
     void deleted_groups_are_not_loaded_when_the_topic_is_read_again() {
         maxGroups = 0;
         read(0, -1, document(version(1, "a")));
-        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 1, 0, OptionalLong.empty()));
+        held.read(new TopicRecord("topology:g", Optional.empty(), 0, 1, 0, OptionalLong.empty(), Optional.empty()));
         assertThat(held.isOmitted("g")).isFalse();
 
         maxGroups = 1;
@@ -249,7 +250,7 @@ class TopicDocumentsTest {
     }
 
     private TopicRecord record(long offset) {
-        return new TopicRecord("topology:g", lookUp(0, offset), 0, offset, 0, OptionalLong.of(-1));
+        return new TopicRecord("topology:g", lookUp(0, offset), 0, offset, 0, OptionalLong.of(-1), Optional.empty());
     }
 
     @Test

@@ -1,0 +1,87 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster whose groups a store keeps. Several clusters may share the topics of a store, so each record names its
+ * cluster in a header. Earlier releases neither write nor read that header. Thread-safe.
+ */
+public final class ProxiedCluster {
+
+    private static final int ASK_TIMEOUT_MS = 5_000;
+
+    private static final Logger log = LoggerFactory.getLogger(ProxiedCluster.class);
+
+    private final String servers;
+    private volatile String id = "";
+
+    /** Creates a cluster whose id is not known yet. */
+    public ProxiedCluster(String bootstrapServers) {
+        this.servers = bootstrapServers;
+    }
+
+    String servers() {
+        return servers;
+    }
+
+    /** Returns the id, or an empty string while it is unknown. */
+    String id() {
+        return id;
+    }
+
+    synchronized void setId(String id) {
+        this.id = id;
+    }
+
+    /** Sets the id that a broker has reported, unless the id is known. Does not block. */
+    public synchronized void learnId(String reported) {
+        if (id.isEmpty()) {
+            id = reported;
+        }
+    }
+
+    /** Asks the brokers for the id once, in the background. They only answer if they require neither TLS nor a login. */
+    void askForId() {
+        try {
+            Admin admin = Admin.create(Map.of(
+                    AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
+                    servers,
+                    AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG,
+                    ASK_TIMEOUT_MS / 2,
+                    AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
+                    ASK_TIMEOUT_MS,
+                    AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                    ASK_TIMEOUT_MS,
+                    AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
+                    ASK_TIMEOUT_MS));
+            CompletableFuture<Void> unused = admin.describeCluster()
+                    .clusterId()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .thenAccept(this::learnId)
+                    .whenCompleteAsync((learned, failure) -> admin.close(Duration.ZERO));
+        } catch (KafkaException e) {
+            log.debug("Cannot ask {} for the cluster id", servers, e);
+        }
+    }
+
+    /** Adds the header that names this cluster to a record that is about to be written. */
+    ProducerRecord<String, byte[]> label(ProducerRecord<String, byte[]> record) {
+        record.headers().add(TopicRecord.CLUSTER, id.getBytes(StandardCharsets.UTF_8));
+        return record;
+    }
+
+    /** Returns whether the record names another cluster. */
+    boolean isForeign(TopicRecord record) {
+        return record.clusterId().isPresent() && !record.clusterId().get().equals(id);
+    }
+}
