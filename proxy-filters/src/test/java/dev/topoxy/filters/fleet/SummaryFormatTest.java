@@ -16,6 +16,7 @@ import dev.topoxy.filters.telemetry.SeriesKey;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetryListener;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
+import dev.topoxy.filters.testkit.LogLines;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,13 +25,14 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.InflaterInputStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** Proxies of different releases run together during an upgrade, so version 1 of summaries never changes. */
+/** Proxies of different releases run together during an upgrade, so version 1 of summaries only grows at its end. */
 class SummaryFormatTest {
 
     private static final Instant NOW = Instant.parse("2026-12-17T03:00:00Z");
@@ -39,12 +41,28 @@ class SummaryFormatTest {
 
     /** A message of an earlier build, with one of each kind of element. */
     private static final byte[] MESSAGE = Base64.getMimeDecoder().decode("""
-            AQAAAAAAAAABAAAAAAAAAAJ4nIVRzUrEMBCeuLrqzasgsmehYevPTWQRF13Blu2uHrxoSLNt6faHpItH0WfwCXySfRzx5BvoJGkr
-            IuJXmq+ZTL75OkOAZLCtnEklBcumMa6h4zq8yNUiExI23D7Vj0uAlGDRebP8fk8IdPp3LhjaxxDBdxXp9eljbwu6l/7IG54RXQMX
-            BU1+m2F43IO1K/8GE38cj3ufNWAzGE6mfjDyzk3hFUL+sY14OHrBooeFjCgrGY8FTdksZVSZK7QqyoRTKXghQ0XriyGGKzaHLgaF
-            VNBVxUJyYVxpI4PnpTFweqF/9eCXdlOfzkTFY5qxnEW4a6rMWdRKW5DBjv14XGrF4z/dMpWijKoKKZAzluRJHrXC1rWZTeP05FsX
-            2rZq7NZ82zRJn9vZmt16cO15TadRsB3CF+EtmQU=
-            """);
+        AQAAAAAAAAABAAAAAAAAAAJ4nIVRzUrEMBCeuLrqzasgsmehYevPTWQRF13Blu2uHrxoSLNt6faHpItH0WfwCXySfRzx5BvoJGkr
+        IuJXmq+ZTL75OkOAZLCtnEklBcumMa6h4zq8yNUiExI23D7Vj0uAlGDRebP8fk8IdPp3LhjaxxDBdxXp9eljbwu6l/7IG54RXQMX
+        BU1+m2F43IO1K/8GE38cj3ufNWAzGE6mfjDyzk3hFUL+sY14OHrBooeFjCgrGY8FTdksZVSZK7QqyoRTKXghQ0XriyGGKzaHLgaF
+        VNBVxUJyYVxpI4PnpTFweqF/9eCXdlOfzkTFY5qxnEW4a6rMWdRKW5DBjv14XGrF4z/dMpWijKoKKZAzluRJHrXC1rWZTeP05FsX
+        2rZq7NZ82zRJn9vZmt16cO15TadRsB3CF+EtmQU=
+        """);
+
+    /** What release c43acf81 sent for a running application with one stream thread. */
+    private static final byte[] RELEASED = Base64.getMimeDecoder().decode("""
+        Aaie8/dbhUQzhVuKAtAl+FR4nK1UvW/TQBQ/N00RE0ytWJjYqA/bcRJXqgShCU2axGmTtAiW6GKfnSiObd1dijoxsbUDYuVDghEh
+        PgZmxP/C3wFnO05dIuMi9Vn28538fh/PzxbAemXXkupPD0b9ds/Za9WdRsEn/jNw21BkqVQWe4xgNO2P+NUUZdHwXDqbYgKuy0oZ
+        SvyQBXCngFBJk/kDWNZkUcWaJSKpaIhbkiUrqqGqijYEUdz4GWdBADlpIAULgZ95nt5/3XrdBGt7nYZeqwqp2gSwFqkDEYYMotov
+        36P8LQ/y7c5RrRoCr0abL9+B1VbtUZ/DmqUibqnF/e7RdOAM9svu8cNO3V6ClS6A8/owv9lMgueizdMPCdWZ8GHlSlTZP1vIQlq7
+        tFNh9YOhojWP6ZPHM6nqLru9KIvXh/nFelKWEG3qnxKyMuEB+M1DSO971kzwOCkTKIBtj9gQ+cgYYThB1gRBGpZAhugEEkyZRzDP
+        UzR2x67N7wyPmBQyjyEnHI/AZ6BmPjXg+Y/A1L0l3JgbOogy6HuOAykHczkYsr2odhnnbqq+0FOcKEMMn2M8uJnEUFIxPH9swOEJ
+        wxT6xDNnBjbnznLejIGNZq/frVXaYq+hN0UpDmXJc/RlqP/miVt3BUyXcjRveMyzMnbBrQVN57C7UzsnklKINjPaz70YmFJIEBsn
+        3uH907dnG78+vsrqfzBjJvF8n6vMnqz/6vJVuC+kD7GFmTGCU+Qim69iUgfZIdNfEbQhBLz073fYan8G17qHut7Qdxd64vgDiO2s
+        +g==
+        """);
+
+    private static final byte[] RELEASED_CLIENTS = Base64.getDecoder()
+            .decode("/6ie8/dbhUQzhVuKAtAl+FROK3xy0jCxEbpOCrZmm8In2O8AoP9ZdfK4s/02FmlPacJIyFeUKXw3+A0VZrroed8=");
 
     private static final byte[] SUMMARY = Arrays.copyOfRange(MESSAGE, HEADER_BYTES, MESSAGE.length);
 
@@ -85,6 +103,40 @@ class SummaryFormatTest {
             ReportsCodec.write(reports, 0, out);
         }
         assertThat(inflate(written.toByteArray())).isEqualTo(inflate(SUMMARY));
+    }
+
+    @Test
+    void the_messages_of_a_release_are_read_and_so_are_summaries_with_more_fields() throws IOException {
+        ByteArrayOutputStream extended = new ByteArrayOutputStream();
+        extended.write(RELEASED, 0, HEADER_BYTES);
+        try (MessageOutput out = new MessageOutput(extended)) {
+            out.write(inflate(Arrays.copyOfRange(RELEASED, HEADER_BYTES, RELEASED.length)));
+            out.writeList(List.of("a later", "field"), out::writeUTF);
+        }
+        HeapShare share = HeapShare.ofBytes(1 << 20);
+        try (var telemetry =
+                        new TelemetryFilters("main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE);
+                LogLines log = new LogLines(FleetExchange.class)) {
+            Fleet fleet = new Fleet(
+                    new GroupRegistry(share, () -> 0, () -> NOW), TelemetrySettings.DEFAULT_INTERVAL, share, () -> 0);
+            var exchange =
+                    new FleetExchange(fleet, Optional.of(telemetry.exchange()), share, System::nanoTime, () -> NOW);
+
+            exchange.receive("", RELEASED_CLIENTS);
+            assertThat(share.used()).as("memory of verified clients").isPositive();
+            exchange.receive("released", RELEASED);
+            exchange.receive("extended", extended.toByteArray());
+
+            assertThat(log.warnings()).isEmpty();
+            for (String group : List.of("released", "extended")) {
+                assertThat(fleet.membership(group).members())
+                        .singleElement()
+                        .matches(member -> member.id().equals("AGf0HZQhTMSlJLHlI3prpw"));
+                assertThat(telemetry.metrics().current(group).orElseThrow().threads())
+                        .singleElement()
+                        .matches(thread -> thread.state().equals(Optional.of(ApplicationMetrics.State.RUNNING)));
+            }
+        }
     }
 
     @Test
