@@ -118,9 +118,11 @@ class SharedStoreIT {
     void a_document_of_a_newer_format_survives_pushes_deletions_and_expiry() throws Exception {
         String topic = "shared-newer";
         String newer = "{\"format\":99,\"groupId\":\"g\"}";
-        try (StoreUnderTest store = open(topic, "expiry.ms", "1000")) {
+        try (StoreUnderTest store = open(topic)) {
             store.push("g", FIRST, description("p", 3));
             produce(topic, "topology:g", newer);
+        }
+        try (StoreUnderTest store = open(topic, "expiry.ms", "1000")) {
             store.push("later", FIRST, description("p", 3));
 
             assertThatThrownBy(() -> store.push("g", SECOND, description("q", 3)))
