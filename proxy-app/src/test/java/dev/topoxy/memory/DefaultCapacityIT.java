@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -67,6 +68,7 @@ class DefaultCapacityIT {
                         listen,
                         Workspace.target("logs").resolve("default-capacity-proxy.log"))) {
             cluster.createTopics(MEMBERS_EACH * PARTITIONS_EACH, INPUT);
+            Coordinators.awaitReady(cluster);
             List<Member> members = new ArrayList<>();
             for (int i = 0; i < APPLICATIONS * MEMBERS_EACH; i++) {
                 members.add(join("app-" + i / MEMBERS_EACH, i % MEMBERS_EACH));
