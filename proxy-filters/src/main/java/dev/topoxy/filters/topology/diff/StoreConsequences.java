@@ -129,13 +129,15 @@ final class StoreConsequences {
                 consequences.add(Rule.STORE_REMOVED.ofStore(store));
             }
         }
+        Set<String> tables = after.vertices.stream()
+                .filter(this::hasInputAsChangelog)
+                .flatMap(vertex -> vertex.stores.stream())
+                .collect(Collectors.toSet());
         for (String store : stores.added()) {
-            boolean isRefilled = after.vertices.stream()
-                    .anyMatch(vertex -> vertex.stores.contains(store) && hasInputAsChangelog(vertex));
             consequences.add(new Consequence(
                             Severity.INFO,
                             name(store) + " is a new store",
-                            isRefilled
+                            tables.contains(store)
                                     ? "Its contents are restored from the input topic of the table."
                                     : "It starts empty and contains only what is processed from now on.")
                     .withStores(List.of(store)));
