@@ -11,7 +11,7 @@ public final class MemoryWarnings {
     private static final long MIB = 1 << 20;
 
     /** The heap for each byte of a typical description while its push is decoded. See {@link DecodeBudget#cost}. */
-    private static final long HEAP_PER_DESCRIPTION_BYTE = 16;
+    private static final long HEAP_PER_DESCRIPTION_BYTE = 20;
 
     private MemoryWarnings() {}
 
@@ -40,10 +40,10 @@ public final class MemoryWarnings {
             }
             cluster.topologyDescription()
                     .filter(settings -> !requests.canHold(HEAP_PER_DESCRIPTION_BYTE * settings.maxBytes(), true))
-                    .ifPresent(
-                            settings -> warnings.add(
-                                    prefix + TopologySection.MAX_BYTES.name() + " is " + settings.maxBytes()
-                                            + ", but the heap is too small to decode such a description: raise -Xmx, or lower the limit"));
+                    .ifPresent(settings ->
+                            warnings.add(prefix + TopologySection.MAX_BYTES.name() + " is " + settings.maxBytes()
+                                    + ", but the heap is too small to decode such a description: raise -Xmx,"
+                                    + " or lower the limit"));
         }
         return warnings;
     }
