@@ -39,6 +39,8 @@ class DefaultCapacityIT {
     private static final int CONNECTIONS = 5_000;
     private static final int PARTITIONS_EACH = 4;
     private static final int LAG_EACH = 10;
+
+    /** The topic does not exist, so the members get no tasks that they would have to hand over. */
     private static final String INPUT = "capacity";
 
     private record Member(String id, RawMember member, RawReporter reporter, List<Metric> lags) {}
@@ -67,7 +69,7 @@ class DefaultCapacityIT {
                         Map.of("TOPOXY_ADMIN_LISTEN", admin),
                         listen,
                         Workspace.target("logs").resolve("default-capacity-proxy.log"))) {
-            cluster.createTopics(MEMBERS_EACH * PARTITIONS_EACH, INPUT);
+
             Coordinators.awaitReady(cluster);
             List<Member> members = new ArrayList<>();
             for (int i = 0; i < APPLICATIONS * MEMBERS_EACH; i++) {
