@@ -49,7 +49,7 @@ public final class RunningProxy implements AutoCloseable {
             new RelayHeap(heap.connections(), new DecodeBudget(heap.requests()), heap.observers());
     private final Throttle throttle = relayHeap.requests().throttle();
     private final TlsReloader tlsReloader = new TlsReloader();
-    private final TopologySummaryCache summaries = new TopologySummaryCache(heap.admin());
+    private final TopologySummaryCache summaries = new TopologySummaryCache(heap.admin(), throttle);
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
     private volatile List<ClusterFeatures> features = List.of();

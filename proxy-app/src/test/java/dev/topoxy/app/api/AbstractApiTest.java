@@ -13,6 +13,7 @@ import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -56,6 +57,7 @@ abstract class AbstractApiTest {
 
     final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
     final Heap heap = Heap.of(64 << 20);
+    final Throttle throttle = new Throttle();
     final HttpClient http = HttpClient.newHttpClient();
     private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
     final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
@@ -77,7 +79,7 @@ abstract class AbstractApiTest {
                 Optional.of(history),
                 name -> deployment,
                 name -> allowedChanges,
-                new TopologySummaryCache(heap.admin()),
+                new TopologySummaryCache(heap.admin(), throttle),
                 InstantSource.system());
         Applications applications = new Applications(
                 catalog,

@@ -9,6 +9,7 @@ import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
@@ -61,7 +62,7 @@ class ApplicationApiTest {
                 Optional.empty(),
                 name -> Optional.ofNullable(deployment),
                 name -> TopologyChanges.ALLOW_SAFE,
-                new TopologySummaryCache(share),
+                new TopologySummaryCache(share, new Throttle()),
                 () -> ReportedMetrics.NOW);
         Applications created = new Applications(
                 groups,

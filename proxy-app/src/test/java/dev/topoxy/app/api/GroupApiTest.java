@@ -2,6 +2,7 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
@@ -14,6 +15,7 @@ import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -409,12 +411,36 @@ class GroupApiTest extends AbstractApiTest {
     }
 
     @Test
-    void a_topology_that_is_too_large_to_draw_is_printed() throws Exception {
+    void a_throttled_admin_port_only_serves_ordinary_topologies() throws Exception {
+        pushOrders();
+        pushLarge("g");
+        throttle.setMaxPausePerMinute(Duration.ofMillis(1));
+        await().until(() -> {
+            System.gc();
+            return throttle.isActive();
+        });
+        assertThat(throttle.tryAcquire("the admin port", Long.MAX_VALUE)).isTrue();
+
+        HttpResponse<String> large = get(groupPath("g") + "/topology.txt");
+        assertThat(large.statusCode()).isEqualTo(503);
+        assertThat(large.headers().firstValue("Retry-After")).isPresent();
+        assertThat(get(groupPath("orders") + "/topology.txt").statusCode()).isEqualTo(200);
+    }
+
+    private void pushLarge(String group) throws Exception {
         List<Node> nodes = new ArrayList<>();
         for (int i = 0; i < 4_000; i++) {
             nodes.add(new Processor("node-" + i, Set.of(), Set.of("node-" + (2 * i + 1), "node-" + (2 * i + 2))));
         }
-        push("g", new Uuid(1, 1), new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
+        push(
+                group,
+                new Uuid(1, 1),
+                new StreamsGroupTopologyDescription(List.of(new Subtopology("0", nodes)), List.of()));
+    }
+
+    @Test
+    void a_topology_that_is_too_large_to_draw_is_printed() throws Exception {
+        pushLarge("g");
         for (String form : List.of("/drawing", "/topology.svg")) {
             HttpResponse<String> drawing = get(groupPath("g") + form);
             assertThat(drawing.statusCode()).as(form).isEqualTo(503);

@@ -5,6 +5,7 @@ import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.DescriptionState;
 import dev.topoxy.filters.application.GroupCatalog;
@@ -98,7 +99,7 @@ class MetricSurfaceTest {
                 Optional.empty(),
                 name -> Optional.empty(),
                 name -> TopologyChanges.REJECT,
-                new TopologySummaryCache(share),
+                new TopologySummaryCache(share, new Throttle()),
                 () -> ReportedMetrics.NOW);
         return new Applications(
                 groups, Fleet.of(registry), new ReportedMetrics("shop"), share, share, () -> ReportedMetrics.NOW);

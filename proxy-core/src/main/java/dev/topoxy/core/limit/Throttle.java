@@ -51,7 +51,7 @@ public final class Throttle {
     private long lastUpdate;
 
     /** Creates a throttle for the pauses of this process. It is disabled until it gets a budget. */
-    Throttle() {
+    public Throttle() {
         this(new GcPauses(), System::nanoTime);
     }
 

@@ -269,9 +269,15 @@ public final class GroupCatalog {
      * Returns the description of a version. May block while it is decompressed.
      *
      * @param copies memory that the caller's work needs, as a multiple of the description's size
-     * @throws NotAvailableException if it cannot be decompressed, or is too large for the heap
+     * @throws NotAvailableException if it cannot be decompressed, is too large for the heap, or is throttled
      */
     public StreamsGroupTopologyDescription description(DescriptionVersion version, int copies) {
+        if (!cache.mayRead(version, copies)) {
+            throw new NotAvailableException(
+                    "Requests for large topologies are throttled. Try again in a moment, or raise"
+                            + " limits.gc.pause.ms.per.minute.",
+                    true);
+        }
         StreamsGroupTopologyDescription description;
         try {
             description = version.description();

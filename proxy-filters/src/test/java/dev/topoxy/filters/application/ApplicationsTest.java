@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -47,7 +48,7 @@ class ApplicationsTest {
                 Optional.empty(),
                 name -> Optional.empty(),
                 name -> TopologyChanges.REJECT,
-                new TopologySummaryCache(share),
+                new TopologySummaryCache(share, new Throttle()),
                 () -> now);
         return new Applications(
                 catalog, Fleet.of(groups), new ReportedMetrics("other"), groupsShare, telemetryShare, () -> now);

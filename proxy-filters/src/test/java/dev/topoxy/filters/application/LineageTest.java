@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
@@ -59,7 +60,7 @@ class LineageTest {
             Optional.empty(),
             name -> Optional.empty(),
             name -> TopologyChanges.REJECT,
-            new TopologySummaryCache(HeapShare.unlimited()),
+            new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
             InstantSource.system());
 
     @Test
