@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Adds versions to a history within its limits, and logs each time that a limit drops one. */
-final class HistoryLimits {
+public final class HistoryLimits {
 
     /** Maximum size of a history as JSON, in bytes. A single description may be larger. */
     static final long MAX_JSON_BYTES = 4 << 20;
@@ -18,7 +18,7 @@ final class HistoryLimits {
             new RateLimitedLog(LoggerFactory.getLogger(HistoryLimits.class), Duration.ofMinutes(1), 100);
     private final int maxVersions;
 
-    HistoryLimits(int maxVersions) {
+    public HistoryLimits(int maxVersions) {
         this.maxVersions = maxVersions;
     }
 
@@ -29,12 +29,19 @@ final class HistoryLimits {
     /** Returns the document after a push. */
     GroupDocument add(GroupDocument before, DescriptionVersion version) {
         GroupDocument after = before.with(version, maxVersions);
-        logDropped(
-                Level.INFO,
-                before.with(version, Integer.MAX_VALUE),
-                after,
-                "It keeps " + maxVersions + " versions. To keep more, raise history in plugin.config.");
+        logDropped(Level.INFO, before.with(version, Integer.MAX_VALUE), after, versionLimit());
         return trim(after, before);
+    }
+
+    /** Returns one document for two concurrent writes. See {@link GroupDocument#mergedWith}. */
+    public GroupDocument merge(GroupDocument later, GroupDocument earlier) {
+        GroupDocument merged = later.mergedWith(earlier, maxVersions);
+        logDropped(Level.INFO, later.mergedWith(earlier, Integer.MAX_VALUE), merged, versionLimit());
+        return merged;
+    }
+
+    private String versionLimit() {
+        return "It keeps " + maxVersions + " versions. To keep more, raise history in plugin.config.";
     }
 
     /** Returns the document after a rejection, which never drops a version that has run. */

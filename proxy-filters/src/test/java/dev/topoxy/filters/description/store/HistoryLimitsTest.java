@@ -112,4 +112,15 @@ class HistoryLimitsTest {
                 .isInstanceOf(DescriptionStoreException.class)
                 .hasMessageContaining("Raise -Xmx");
     }
+
+    @Test
+    void a_version_that_a_merge_drops_is_logged() {
+        DescriptionVersion oldest = version(0, "p");
+        GroupDocument earlier = new GroupDocument("g", start, List.of(version(1, "p"), oldest));
+        GroupDocument later = new GroupDocument("g", start, List.of(version(2, "p"), oldest));
+
+        assertThat(new HistoryLimits(2).merge(later, earlier).versions())
+                .containsExactly(version(2, "p"), version(1, "p"));
+        assertThat(log.warnings()).singleElement().asString().contains("Dropped the version of " + oldest.storedAt());
+    }
 }

@@ -9,6 +9,7 @@ import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.HistoryLimits;
 import dev.topoxy.filters.description.store.PackedJson;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -40,7 +41,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private static final int MAX_ID_CHARS = Short.MAX_VALUE;
 
     private final String topic;
-    private final int history;
+    private final HistoryLimits limits;
     private final HeapShare share;
     private final Records records;
     private final KeyOwnership ownership;
@@ -107,7 +108,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
      */
     TopicDocuments(String topic, int history, HeapShare share, Records records, KeyOwnership ownership, Store store) {
         this.topic = topic;
-        this.history = history;
+        this.limits = new HistoryLimits(history);
         this.share = share;
         this.copies = new BoundedMap<>(share.part(4));
         this.unwritten = new BoundedMap<>(share);
@@ -442,7 +443,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             Optional<GroupDocument> newer = GroupDocumentJson.read(later);
             return older.isEmpty() || newer.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(newer.get().mergedWith(older.get(), history))
+                    : Optional.of(limits.merge(newer.get(), older.get()))
                             .filter(merged -> !merged.versions()
                                             .equals(newer.get().versions())
                                     || !merged.rejected().equals(newer.get().rejected()));
