@@ -188,7 +188,7 @@ resources:
   requests:
     cpu: 100m
     memory: 256Mi
-  # Resource limits of each container. `memory: auto` means 1536Mi for a gateway, which serves 5,000 connections, and
+  # Resource limits of each container. `memory: auto` means 1536Mi for a gateway and
   # 512Mi for a sidecar. A CPU limit would only increase latency.
   limits:
     memory: auto

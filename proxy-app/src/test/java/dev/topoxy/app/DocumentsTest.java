@@ -147,13 +147,7 @@ class DocumentsTest {
 
     /** The tests of the chart check that {@code default.yaml} is what the chart installs. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "docs/sidecar.md",
-                "docs/gateway.md",
-                "docker/compose.yaml",
-                "helm/src/test/resources/default.yaml"
-            })
+    @ValueSource(strings = {"docs/installing.md", "docker/compose.yaml", "helm/src/test/resources/default.yaml"})
     void manifests_use_an_image_that_a_release_publishes(String manifest) throws IOException {
         Process script = new ProcessBuilder(ROOT.resolve(".ci/publish-image").toString(), "--dry-run").start();
         String published = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests all combinations of broker and client versions in the table of {@code docs/compatibility.md}. */
+/** Tests all combinations of broker and client versions in the table of {@code docs/concepts.md}. */
 @Tag("long")
 class CompatibilityIT {
 
@@ -71,7 +71,7 @@ class CompatibilityIT {
 
     /** Returns the documented client columns for each broker. */
     private static Map<String, List<String>> documented() throws IOException {
-        Path document = Workspace.module().resolveSibling("docs").resolve("compatibility.md");
+        Path document = Workspace.module().resolveSibling("docs").resolve("concepts.md");
         Map<String, List<String>> table = new LinkedHashMap<>();
         Files.readAllLines(document).stream()
                 .dropWhile(line -> !line.startsWith("| broker |"))

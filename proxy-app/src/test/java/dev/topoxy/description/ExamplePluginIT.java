@@ -93,9 +93,4 @@ class ExamplePluginIT {
             return jars.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         }
     }
-
-    @Test
-    void the_guide_contains_the_current_source_of_the_example() throws IOException {
-        assertThat(ROOT.resolve("docs/plugins.md")).content().contains("```java\n" + Files.readString(SOURCE) + "```");
-    }
 }

@@ -198,13 +198,13 @@ class CommandsIT {
         shell.export("TOPOXY_ADMIN_TOKEN", shell.run("openssl rand -hex 32").strip());
         shell.write(
                 "topoxy.yaml",
-                Example.find("docs/operations.md", "admin:") + Example.find("docs/security.md", "clusters:"));
+                Example.find("docs/security.md", "admin:") + Example.find("docs/security.md", "clusters:"));
         String client = Example.find("docs/security.md", "# client.properties");
         shell.write("client.properties", client);
         startProxy("bin/topoxy --config topoxy.yaml");
 
         try (StreamsApp orders = startApplication(proxy, "orders", Example.properties(shell.resolve(client)))) {
-            shell.expect(Example.find("docs/operations.md", "topoxy groups"), "'orders' +stored");
+            shell.expect(Example.find("docs/security.md", "topoxy groups"), "'orders' +stored");
             assertThat(ExampleKind.TLS_QUERY.texts().stream().map(shell::run).collect(joining()))
                     .contains("totals-sink")
                     .containsPattern("streams.version.*FinalizedVersionLevel: 1");
@@ -220,7 +220,7 @@ class CommandsIT {
     @Test
     void a_broker_is_reachable_by_its_host_name() throws IOException {
         shell.replace(":9093", ":19092");
-        shell.write("topoxy.yaml", Example.find("docs/recipes.md", "clusters:"));
+        shell.write("topoxy.yaml", Example.find("docs/installing.md", "$(nodeId)"));
         startProxy("bin/topoxy --config topoxy.yaml");
 
         ExampleKind.SNI_QUERY.texts().forEach(command -> shell.expect(command, "responded"));

@@ -24,6 +24,8 @@ public enum ExampleKind {
     BUILD("sh", "\\./demo", "mvn verify", "mvn (-q -B )?-DskipTests package( && docker/build \\S+)?"),
     /** Run by {@code docker/check-docs}. */
     DOCKER("sh", "docker[ /].*"),
+    /** Parsed by OptionsTest. A run needs an idle machine. */
+    BENCHMARK("sh", "proxy-app/bench .*"),
 
     // CommandsIT
     INSTALLATION("sh", "(tar|cd|javac|mkdir|jar|openssl|source) .*"),
@@ -53,8 +55,8 @@ public enum ExampleKind {
     CONFIGURATION("yaml", ".*"),
     /** Used by the clients in CommandsIT and SignedUrlLoginIT. */
     CLIENT_SETTINGS("properties", "bootstrap.servers=.*", "# client.properties.*", ".*IAMOAuthBearer.*"),
-    /** Compiled and run by CheckTopologyDocumentTest and ExamplePluginIT. */
-    JAVA("java", ".*class (TopologyTest|AnnouncingPlugin) .*"),
+    /** Compiled and run by CheckTopologyDocumentTest. */
+    JAVA("java", ".*class TopologyTest .*"),
     /** Outputs and diagrams. */
     ILLUSTRATION("text|json|mermaid", ".*");
 

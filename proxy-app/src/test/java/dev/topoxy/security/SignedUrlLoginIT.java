@@ -100,7 +100,7 @@ class SignedUrlLoginIT {
 
     private static Map<String, String> login(String bootstrap, String user) {
         Map<String, String> settings =
-                new HashMap<>(Example.properties(Example.find("docs/managed.md", "sasl.mechanism=")));
+                new HashMap<>(Example.properties(Example.find("docs/installing.md", "sasl.mechanism=")));
         settings.put("bootstrap.servers", bootstrap);
         settings.put("enable.idempotence", "false");
         settings.replace("sasl.login.callback.handler.class", HANDLER);
@@ -140,19 +140,19 @@ class SignedUrlLoginIT {
         Files.copy(jar, plugins.resolve("login.jar"));
         int port = FreePorts.consecutive(2);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
-                clusters:
-                  - name: iam
-                    bootstrap.servers: %s
-                    listen: 127.0.0.1:%d
-                    brokers: {ports: %d-%d}
-                    upstream:
-                      sasl:
-                        sasl.mechanism: OAUTHBEARER
-                        sasl.login.callback.handler.class: %s
-                        sasl.jaas.config: '%s'
-                    topology.description:
-                      plugins.directory: %s
-                """.formatted(
+            clusters:
+              - name: iam
+                bootstrap.servers: %s
+                listen: 127.0.0.1:%d
+                brokers: {ports: %d-%d}
+                upstream:
+                  sasl:
+                    sasl.mechanism: OAUTHBEARER
+                    sasl.login.callback.handler.class: %s
+                    sasl.jaas.config: '%s'
+                topology.description:
+                  plugins.directory: %s
+            """.formatted(
                         cluster.bootstrap(), port, port + 1, port + 1, HANDLER, options(ALLOWED_KEY), plugins));
         Path log = Workspace.target("logs").resolve("signed-url-proxy.log");
         try (ProxyProcess proxy = ProxyProcess.withConfig(config, "127.0.0.1:" + port, log)) {

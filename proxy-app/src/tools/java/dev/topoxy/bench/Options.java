@@ -32,21 +32,20 @@ record Options(
         Path out) {
 
     static final String USAGE = """
-            usage: proxy-app/bench [OPTIONS]
-              --rounds N            number of rounds after the warm-up (default: 5)
-              --gb X                payload of each throughput run in 10^9 bytes (default: 1)
-              --workloads A,B,...   workloads to run (default: all): %s
-              --rate N              requests per second of the latency workloads (default: 1000)
-              --seconds N           duration of each latency run (default: 20)
-              --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
-              --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
-                                    {listen}, {port}  address and port to listen on; the next 61 ports are also free
-                                    {broker}          broker listener that advertises the broker's address
-                                    {tcp-broker}      broker listener that advertises {listen}
-              --out DIR             directory for latest.md and latest.csv (default: proxy-app/target/bench)
-              --publish             writes these files to docs/benchmarks
-            Existing results of other workloads are kept.
-            """.formatted(String.join(", ", Workloads.names()));
+        usage: proxy-app/bench [OPTIONS]
+          --rounds N            number of rounds after the warm-up (default: 5)
+          --gb X                payload of each throughput run in 10^9 bytes (default: 1)
+          --workloads A,B,...   workloads to run (default: all): %s
+          --rate N              requests per second of the latency workloads (default: 1000)
+          --seconds N           duration of each latency run (default: 20)
+          --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
+          --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
+                                {listen}, {port}  address and port to listen on; the next 61 ports are also free
+                                {broker}          broker listener that advertises the broker's address
+                                {tcp-broker}      broker listener that advertises {listen}
+          --out DIR             directory for latest.md and latest.csv (default: proxy-app/target/bench)
+        Existing results of other workloads are kept.
+        """.formatted(String.join(", ", Workloads.names()));
 
     static Options parse(List<String> args, Path module) {
         Map<String, String> values = new LinkedHashMap<>();
@@ -55,10 +54,6 @@ record Options(
         List<String> rest = new ArrayList<>(args);
         while (!rest.isEmpty()) {
             String name = rest.remove(0);
-            if (name.equals("--publish")) {
-                out = module.resolveSibling("docs").resolve("benchmarks");
-                continue;
-            }
             if (rest.isEmpty()) {
                 throw new IllegalArgumentException(name + " needs a value");
             }

@@ -56,8 +56,7 @@ final class AdminSection {
 
     static final Section SECTION = new Section(
             "admin",
-            "Health checks, metrics, the API and the web page. See [The admin "
-                    + "port](operations.md#the-admin-port).",
+            "Health checks, metrics, the API and the web page. See [Admin " + "port](security.md#admin-port).",
             List.of(LISTEN, TOKEN, OPEN, ALLOWED_HOSTS, INSECURE),
             List.of(TlsSection.ADMIN));
 

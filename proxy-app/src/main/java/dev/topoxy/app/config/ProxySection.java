@@ -134,7 +134,7 @@ final class ProxySection {
     private static final Section TCP = new Section(
             "tcp",
             "Detection of clients and brokers that disappeared without closing their connections (Linux only). "
-                    + "See [Peers that vanish](operations.md#peers-that-vanish).",
+                    + "See [Limits](operations.md#limits).",
             List.of(KEEPALIVE_IDLE, KEEPALIVE_INTERVAL, KEEPALIVE_COUNT, BROKER_USER_TIMEOUT, CLIENT_USER_TIMEOUT),
             List.of());
 

@@ -51,14 +51,14 @@ final class TelemetrySection {
 
     private static final Section OTLP = new Section(
             "clusters[].telemetry.otlp",
-            "Forwards all client metrics to an OpenTelemetry collector. See [Live "
-                    + "metrics](telemetry.md#opentelemetry).",
+            "Forwards all client metrics to an OpenTelemetry collector. See "
+                    + "[OpenTelemetry](applications.md#opentelemetry).",
             List.of(OTLP_URL, OTLP_TOKEN, OTLP_TIMEOUT),
             List.of());
 
     static final Section SECTION = new Section(
             "clusters[].telemetry",
-            "Live metrics of applications. See [Live metrics](telemetry.md).",
+            "Live metrics of applications. See [Live metrics](applications.md#live-metrics).",
             List.of(ENABLED, INTERVAL, METRICS, PROMETHEUS),
             List.of(OTLP));
 

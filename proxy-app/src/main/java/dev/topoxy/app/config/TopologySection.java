@@ -33,9 +33,9 @@ final class TopologySection {
                     "group.streams.topology.description.class",
                     new Single<>(PLUGINS, TopologySection::plugin),
                     BuiltInStores.MEMORY,
-                    "Store for topology descriptions: `memory` (lost on restart), `file` (a directory), `kafka` (a topic "
-                            + "of the cluster), or the class name of a plugin for Topoxy or Kafka 4.4. `none` disables topology "
-                            + "descriptions. See [stores.md](stores.md).")
+                    "Store for topology descriptions: `memory` (lost on restart), `file` (a directory), `kafka` (a"
+                            + " topic of the cluster), or the class name of a plugin for Topoxy or Kafka 4.4. `none`"
+                            + " disables topology descriptions. See [stores.md](stores.md).")
             .withAlias("group.streams.topology.description.plugin.class");
     static final ConfigKey<Integer> MAX_BYTES = ConfigKey.of(
             "group.streams.topology.description.max.bytes",
@@ -59,8 +59,8 @@ final class TopologySection {
             "refresh",
             Types.oneOf(RefreshMode.class),
             "on-restart",
-            "When an application is asked again for a description that was stored or rejected. `on-restart`: once for each "
-                    + "instance that starts. See [stores.md](stores.md).");
+            "When an application is asked again for a description that was stored or rejected. `on-restart`: once for"
+                    + " each instance that starts. See [stores.md](stores.md).");
     private static final ConfigKey<Path> PLUGINS_DIRECTORY = ConfigKey.of(
             "plugins.directory",
             new Single<>("a directory", Path::of),
@@ -125,7 +125,7 @@ final class TopologySection {
 
     private static final Section OPENLINEAGE = new Section(
             "clusters[].topology.description.openlineage",
-            "Sends topology descriptions to a data catalog. See [OpenLineage](openlineage.md).",
+            "Sends topology descriptions to a data catalog. See [OpenLineage](stores.md#openlineage).",
             List.of(URL, TOKEN, NAMESPACE, DATASET_NAMESPACE, TIMEOUT, QUEUE),
             List.of());
 

@@ -70,7 +70,7 @@ final class UpstreamSection {
             "none",
             "Class that provides the tokens for OAUTHBEARER, instead of a token endpoint. It implements Kafka's "
                     + "`AuthenticateCallbackHandler` and is loaded from `plugins.directory`. See "
-                    + "[managed clusters](managed.md#amazon-msk-with-iam).");
+                    + "[managed clusters](installing.md#amazon-msk-with-iam).");
     private static final ConfigKey<String> JAAS_CONFIG = ConfigKey.optional(
             "sasl.jaas.config",
             Types.SECRET,

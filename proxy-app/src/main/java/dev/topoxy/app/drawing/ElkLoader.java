@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Loads ELK from {@code lib/layout} of the distribution when the first drawing is requested. ELK is not on the class
  * path, because Java would open its JAR files at each start and keep their directories in memory.
  *
- * <p>The JAR files are signed. This class does not verify the signatures, which would take a third of the time.
+ * <p>The JAR files are signed. This class does not verify the signatures, which would slow down the first drawing.
  */
 final class ElkLoader extends ClassLoader {
 

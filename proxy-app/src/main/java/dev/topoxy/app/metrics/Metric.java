@@ -107,7 +107,7 @@ public enum Metric {
     TELEMETRY_DROPPED(
             "topoxy_telemetry_dropped",
             Kind.COUNTER,
-            "Pushes of client metrics that were ignored. See [Live metrics](telemetry.md#dropped-metrics).",
+            "Pushes of client metrics that were ignored. See [Dropped metrics](problems.md#dropped-metrics).",
             "cluster",
             "reason"),
     TELEMETRY_FORWARDED(
@@ -205,7 +205,7 @@ public enum Metric {
     APPLICATION_PROBLEMS(
             "topoxy_application_problems",
             Kind.GAUGE,
-            "Current problems of applications, by kind. See [Applications](applications.md#problems).",
+            "Current problems of applications, by kind. See [Problems](problems.md).",
             "cluster",
             "kind"),
     DESCRIPTIONS("topoxy_descriptions", Kind.GAUGE, "Groups with a stored description.", "cluster"),

@@ -19,19 +19,19 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in {@code docs/check-topology.md}. */
+/** Runs the examples of {@code check-topology} in {@code docs/deploying.md}. */
 class CheckTopologyDocumentTest {
 
     /** The application in the example. The placeholders are for an operator before the count, and for the count. */
     private static final String APPLICATION = """
-            class OrdersApplication {
-                static org.apache.kafka.streams.Topology topology() {
-                    var builder = new org.apache.kafka.streams.StreamsBuilder();
-                    builder.<String, String>stream("orders")%s.groupByKey().%s.toStream().to("totals");
-                    return builder.build();
-                }
+        class OrdersApplication {
+            static org.apache.kafka.streams.Topology topology() {
+                var builder = new org.apache.kafka.streams.StreamsBuilder();
+                builder.<String, String>stream("orders")%s.groupByKey().%s.toStream().to("totals");
+                return builder.build();
             }
-            """;
+        }
+        """;
 
     private static final String FILTER = ".filter((customer, order) -> order != null)";
 
@@ -40,7 +40,8 @@ class CheckTopologyDocumentTest {
     @TempDir
     Path directory;
 
-    private final String document = Files.readString(Path.of("..", "docs", "check-topology.md"));
+    private final String document =
+            Files.readString(Path.of("..", "docs", "deploying.md")).split("## Check a topology in your build", 2)[1];
 
     CheckTopologyDocumentTest() throws IOException {}
 

@@ -18,7 +18,7 @@ class PrometheusExportTest {
     private static final Pattern METRIC = Pattern.compile("topoxy_application_\\w+");
 
     @ParameterizedTest
-    @ValueSource(strings = {"telemetry.md", "monitoring/grafana-applications.json"})
+    @ValueSource(strings = {"applications.md", "monitoring/grafana-applications.json"})
     void the_documentation_and_the_dashboard_contain_exactly_the_exported_metrics(String file) throws IOException {
         List<String> named = METRIC.matcher(Files.readString(Path.of("..", "docs", file)))
                 .results()

@@ -10,7 +10,7 @@
  *   <li>Get the evidence. Nothing here reads the wire: a {@code FieldObserver} in the package {@code group} reads the
  *       error code, and records it in the model of the group, which reaches this package as its {@code Membership}.
  *   <li>Add a {@link Problem.Kind} with its severity and delays. List it in {@code openapi.json} and in {@code
- *       docs/applications.md}.
+ *       docs/problems.md}.
  *   <li>Add a rule to {@link Diagnosis}. The API, the web page, {@code topoxy top} and the metrics then show the problem.
  * </ol>
  */

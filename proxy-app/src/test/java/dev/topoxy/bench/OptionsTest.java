@@ -1,0 +1,20 @@
+package dev.topoxy.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.docs.ExampleKind;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OptionsTest {
+
+    @Test
+    void the_documented_commands_name_existing_options_and_workloads() {
+        assertThat(ExampleKind.BENCHMARK.texts()).isNotEmpty().allSatisfy(command -> {
+            List<String> words = List.of(command.split(" +", -1));
+            Options options = Options.parse(words.subList(1, words.size()), Path.of("."));
+            assertThat(options.workloads()).isNotEmpty();
+        });
+    }
+}
