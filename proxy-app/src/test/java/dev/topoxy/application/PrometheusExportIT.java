@@ -33,23 +33,23 @@ class PrometheusExportIT {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(
                 directory.resolve("topoxy.yaml"), """
-                admin: {listen: "%s"}
-                clusters:
-                  - bootstrap.servers: %s
-                    listen: %s
-                    topology.description: {group.streams.topology.description.class: none}
-                    telemetry: {prometheus: %s, interval.ms: 600000}
-                """.formatted(shown.admin(), cluster.bootstrap(), listen, enabled));
+                    admin: {listen: "%s"}
+                    clusters:
+                      - bootstrap.servers: %s
+                        listen: %s
+                        topology.description: {group.streams.topology.description.class: none}
+                        telemetry: {prometheus: %s, interval.ms: 600000}
+                    """.formatted(shown.admin(), cluster.bootstrap(), listen, enabled));
         try (ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawReporter reporter = new RawReporter(client);
             RawMember.older(client, group, "member").join("missing");
             reporter.push(encode(group, "member", List.of(metric("stream.thread.thread.state", 4, List.of()))));
 
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(90))
-                    .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(shown.members()).containsOnlyKeys("member"));
+            Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
+                assertThat(shown.members()).containsOnlyKeys("member");
+                assertThat(shown.details().hasNonNull("noMetrics")).isFalse();
+            });
             assertThat(shown.exported().contains(group)).isEqualTo(enabled);
         }
     }
