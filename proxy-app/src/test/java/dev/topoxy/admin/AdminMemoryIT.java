@@ -56,6 +56,7 @@ class AdminMemoryIT {
         Path config = Files.writeString(
                 directory.resolve("topoxy.yaml"), """
                     admin: {listen: "%s"}
+                    limits: {gc.pause.ms.per.minute: 0}
                     clusters:
                       - bootstrap.servers: 127.0.0.1:%d
                         listen: %s

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends requests that use as much heap as possible to a proxy with a heap of 64 MB. */
+/** Sends requests that use as much heap as possible to a proxy with a heap of 64 MB and no throttling. */
 @Tag("exclusive")
 class HeapLimitsIT {
 
@@ -56,10 +56,11 @@ class HeapLimitsIT {
         cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
-                clusters:
-                  - bootstrap.servers: %s
-                    listen: %s
-                """.formatted(cluster.bootstrap(), listen));
+            limits: {gc.pause.ms.per.minute: 0}
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+            """.formatted(cluster.bootstrap(), listen));
         proxy = ProxyProcess.withSmallHeap(
                 config, listen, Workspace.target("logs").resolve("heap-limits-proxy.log"));
     }

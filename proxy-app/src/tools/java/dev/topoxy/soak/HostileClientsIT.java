@@ -28,8 +28,11 @@ class HostileClientsIT {
     private static final Set<String> UNCLEAR =
             Set.of(Errors.UNKNOWN_SERVER_ERROR.name(), "description failed", "HTTP 500");
 
-    /** With a long interval, the metrics of the attacks do not expire before they have filled their share. */
-    private static final String LASTING_METRICS = "    telemetry: {interval.ms: 3600000}";
+    /** Lets attacks fill the shares as fast as they can. With a long interval, their metrics do not expire. */
+    private static final String UNTHROTTLED = """
+            telemetry: {interval.ms: 3600000}
+        limits: {gc.pause.ms.per.minute: 0}
+        """;
 
     private static final KafkaCluster cluster = Siege.startCluster();
 
@@ -62,7 +65,7 @@ class HostileClientsIT {
                 .filteredOn(share -> !attackByShare.containsKey(share))
                 .containsExactly("observers");
 
-        siege("full-shares", LASTING_METRICS).run(target -> {
+        siege("full-shares", UNTHROTTLED).run(target -> {
             Attacks attacks = new Attacks(target);
             // These come first, because they need room in the store for the descriptions that they read.
             List<Attack> readers = List.of(Attack.named("drawings"), Attack.named("describe-all"));
