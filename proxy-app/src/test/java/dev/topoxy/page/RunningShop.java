@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,7 +41,6 @@ public final class RunningShop implements AutoCloseable {
     private final ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService consumers = Executors.newCachedThreadPool();
     private final Random random = new Random(1);
-    private final AtomicLong pauseNanos = new AtomicLong();
 
     private RunningShop(KafkaCluster cluster, ProxyProcess proxy, String page) {
         this.proxy = proxy;
@@ -119,7 +117,7 @@ public final class RunningShop implements AutoCloseable {
         return start(
                 "shop",
                 "shop-" + instance,
-                ShopTopologies.shop(pauseNanos::get, checksFraud),
+                ShopTopologies.shop(checksFraud),
                 Map.of(
                         "num.stream.threads", "2",
                         // Clients learn the end of a partition with each fetch. Small ones keep the lag up to date.
@@ -157,11 +155,6 @@ public final class RunningShop implements AutoCloseable {
         applications.forEach(StreamsApp::awaitRunning);
     }
 
-    /** Sets the time that each payment of the best customer takes. */
-    public void slowDown(long nanos) {
-        pauseNanos.set(nanos);
-    }
-
     void stop(StreamsApp application) {
         applications.remove(application);
         application.close();
@@ -181,7 +174,6 @@ public final class RunningShop implements AutoCloseable {
     public void close() {
         load.shutdownNow();
         consumers.shutdownNow();
-        pauseNanos.set(0);
         applications.parallelStream().forEach(StreamsApp::close);
         producer.close();
         proxy.close();

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -56,10 +54,9 @@ public final class ShopTopologies {
     /**
      * Joins orders with customers and payments, and counts them.
      *
-     * @param pauseNanos time that each payment of the best customer takes
      * @param checksFraud whether the topology has one more output, which brokers accept as the same topology
      */
-    public static Topology shop(LongSupplier pauseNanos, boolean checksFraud) {
+    public static Topology shop(boolean checksFraud) {
         StreamsBuilder builder = new StreamsBuilder();
         KTable<String, String> customers = builder.table("customers", Materialized.as("customers-store"));
         Map<String, KStream<String, String>> routes = builder.<String, String>stream("orders")
@@ -71,14 +68,8 @@ public final class ShopTopologies {
                 .branch((customer, order) -> order.startsWith("eu"), Branched.as("eu"))
                 .defaultBranch(Branched.as("other"));
         Objects.requireNonNull(routes.get("route-other")).to("orders-dlq");
-        KStream<String, String> payments = builder.<String, String>stream("payments")
-                .peek(
-                        (customer, payment) -> {
-                            if (customer.equals(BEST_CUSTOMER)) {
-                                LockSupport.parkNanos(pauseNanos.getAsLong());
-                            }
-                        },
-                        Named.as("check-payment"));
+        KStream<String, String> payments =
+                builder.<String, String>stream("payments").peek((customer, payment) -> {}, Named.as("check-payment"));
         KStream<String, String> paid = Objects.requireNonNull(routes.get("route-us"))
                 .selectKey((customer, order) -> customer)
                 .filter((customer, order) -> order.length() > 2)

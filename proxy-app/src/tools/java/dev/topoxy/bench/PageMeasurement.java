@@ -67,7 +67,7 @@ final class PageMeasurement {
                 Browser browser = browser();
                 StreamsApp unused =
                         StreamsApp.start(StreamsApp.Setup.of(running.proxy().bootstrap(), DRAWN)
-                                .withTopology(topics -> ShopTopologies.shop(() -> 0, false))
+                                .withTopology(topics -> ShopTopologies.shop(false))
                                 .withSetting("default.key.serde", text)
                                 .withSetting("default.value.serde", text))) {
             browser.open(running.drawing());

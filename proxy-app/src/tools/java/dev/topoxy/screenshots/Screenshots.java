@@ -1,100 +1,98 @@
 package dev.topoxy.screenshots;
 
-import dev.topoxy.page.RunningShop;
-import dev.topoxy.page.ShopTopologies;
 import dev.topoxy.testkit.Browser;
-import dev.topoxy.testkit.KafkaArtifacts;
-import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ChildJvm;
+import dev.topoxy.testkit.Cleanup;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/**
- * Renews the pictures of the web page in the documentation. Starts a broker, the proxy and several applications, slows
- * one of them down, and photographs the page. With {@code --keep}, everything keeps running until Ctrl-C.
- */
+/** Renews the pictures in the documentation. They show the demo, once Topoxy has reported all its problems. */
 final class Screenshots {
 
-    private static final int PAYMENTS_PER_TICK = 20;
-    private static final Duration QUIET = Duration.ofMinutes(2);
-    private static final Duration PROBLEM = Duration.ofMinutes(10);
+    private static final int WIDTH = 1200;
+    private static final Duration TIMEOUT = Duration.ofMinutes(6);
+    private static final Pattern SHOP_IS_BEHIND = Pattern.compile("Open (http\\S+/)#/demo/applications/shop");
+    private static final Path PICTURES = Workspace.module().resolveSibling("docs/images");
 
-    /** Time for one payment. At this speed, the application handles a quarter of the payments of the best customer. */
-    private static final long SLOW_PAYMENT_NANOS = 40_000_000;
+    private final Browser browser;
+    private final String page;
 
-    private Screenshots() {}
+    private Screenshots(Browser browser, String page) {
+        this.browser = browser;
+        this.page = page;
+    }
 
-    public static void main(String[] args) throws Exception {
-        boolean keep = List.of(args).contains("--keep");
+    public static void main(String[] args) throws IOException {
         Path directory = Files.createTempDirectory("topoxy-screenshots");
-        try (KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3);
-                RunningShop shop = RunningShop.open(cluster, directory, PAYMENTS_PER_TICK);
-                Browser browser = Browser.start(directory)
-                        .orElseThrow(() -> new IllegalStateException("Install Chromium to take pictures."))) {
-            startApplications(shop);
-            System.out.println("The page is at " + shop.page());
-            wait(QUIET);
-            shop.slowDown(SLOW_PAYMENT_NANOS);
-            browser.emulateScreen(1440, 900, false);
-            browser.open(shop.page());
-            Awaitility.await("problem of shop")
-                    .atMost(PROBLEM)
-                    .pollInterval(Duration.ofSeconds(2))
-                    .until(() -> browser.evaluate("document.body.textContent.includes('payments is falling behind')")
-                            .booleanValue());
-            photograph(browser, shop.page(), "overview", 640, "", ".application-table");
-            String topic = "#/prod-eu/applications/shop?node=t%3Apayments";
-            photograph(browser, shop.page(), "topology", 1000, topic, "body:has(.drawing .topic) .chart canvas");
-            System.out.println("Renewed the pictures in docs/images.");
-            if (keep) {
-                new CountDownLatch(1).await();
-            }
+        try (Browser browser = Browser.start(directory)
+                        .orElseThrow(() -> new IllegalStateException("Install Chromium to take pictures."));
+                ChildJvm demo = startDemo(directory.resolve("demo.log"))) {
+            new Screenshots(browser, awaitPage(demo)).takeAll();
         }
+        Cleanup.delete(directory);
         System.exit(0);
     }
 
-    private static void startApplications(RunningShop shop) {
-        for (int instance = 0; instance < 3; instance++) {
-            shop.startShop(instance, false);
-        }
-        Map.of(
-                        "invoice-export", List.of("enriched-orders", "invoices"),
-                        "fraud-scoring", List.of("enriched-orders", "scores"),
-                        "crm-sync", List.of("customers-clean", "crm"),
-                        "ops-dashboard", List.of("region-counts", "dashboard"),
-                        "web-stats", List.of("click-report", "visits"))
-                .forEach((name, topics) ->
-                        shop.start(name, name + "-0", ShopTopologies.copy(topics.get(0), topics.get(1)), Map.of()));
-        shop.start(
-                "ledger",
-                "ledger-0",
-                ShopTopologies.copy("invoices", "bookings"),
-                Map.of("enable.metrics.push", "false"));
-        shop.awaitRunning();
+    private static ChildJvm startDemo(Path log) {
+        return ChildJvm.start(new ChildJvm.Command(
+                "demo",
+                System.getProperty("java.class.path"),
+                ManagementFactory.getRuntimeMXBean().getInputArguments(),
+                "dev.topoxy.demo.Demo",
+                List.of(),
+                log));
     }
 
-    /** Lets time pass, which the history of the page needs. */
-    private static void wait(Duration time) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);
+    /** Returns the address of the web page, as soon as all applications of the demo have started. */
+    private static String awaitPage(ChildJvm demo) {
+        return Awaitility.await("the applications of the demo, see " + demo.log())
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .failFast(() -> !demo.isAlive())
+                .until(
+                        () -> SHOP_IS_BEHIND
+                                .matcher(Files.readString(demo.log()))
+                                .results()
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .group(1);
     }
 
-    private static void photograph(Browser browser, String page, String name, int height, String place, String ready)
-            throws IOException {
-        Path pictures = Workspace.module().resolveSibling("docs").resolve("images");
+    private void takeAll() throws IOException {
+        String shop = "#/demo/applications/shop";
+        String invoices = "#/demo/applications/invoices";
+        awaitElement(shop, ".diagnosis .leading");
+        awaitElement(invoices, ".diagnosis .others");
+        take("summary", 760, invoices, "body:has(.diagnosis .leading) .lag-chart svg");
+        take("overview", 560, "", ".application-table");
+        take("topology", 760, shop + "/topology?node=t%3Aorders", "body:has(.drawing .topic) .chart canvas");
+    }
+
+    private void awaitElement(String place, String selector) {
+        browser.open("about:blank");
+        browser.open(page + place);
+        Awaitility.await(selector + " at " + place)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> browser.evaluate("document.querySelector('" + selector + "') !== null")
+                        .booleanValue());
+    }
+
+    private void take(String name, int height, String place, String ready) throws IOException {
         for (boolean dark : new boolean[] {false, true}) {
-            browser.emulateScreen(1440, height, dark);
-            browser.open("about:blank");
-            browser.open(page + place);
-            browser.await("document.querySelector('" + ready + "')");
+            browser.emulateScreen(WIDTH, height, dark);
+            awaitElement(place, ready);
             browser.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
-            browser.screenshot(pictures.resolve(name + (dark ? "-dark" : "-light") + ".png"));
+            browser.screenshot(PICTURES.resolve(name + (dark ? "-dark" : "-light") + ".png"));
         }
     }
 }
