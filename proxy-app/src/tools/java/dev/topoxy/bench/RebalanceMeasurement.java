@@ -19,7 +19,8 @@ import java.util.List;
 final class RebalanceMeasurement implements AutoCloseable {
 
     private static final int MEMBERS = 200;
-    private static final int BURSTS = 20;
+    private static final int WARM_UP_BURSTS = 40;
+    private static final int BURSTS = 9;
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
 
     private static final String RELAY_ONLY = """
@@ -58,7 +59,12 @@ final class RebalanceMeasurement implements AutoCloseable {
         subjects.add(new Subject(name, proxy, new SimulatedGroup(listen, "bench-" + name, MEMBERS)));
     }
 
+    /** Measures both proxies, which take turns at being first. Round 0 only warms them up, and the broker. */
     void round(int round) throws IOException {
+        if (round == 0) {
+            warmUp();
+            return;
+        }
         for (int i = 0; i < subjects.size(); i++) {
             Subject subject = subjects.get((round + i) % subjects.size());
             double[] bursts = new double[BURSTS];
@@ -68,6 +74,14 @@ final class RebalanceMeasurement implements AutoCloseable {
             Arrays.sort(bursts);
             add(subject, round, BenchMetric.BURST_MILLIS, bursts[BURSTS / 2]);
             add(subject, round, BenchMetric.REBALANCE_MILLIS, millis(subject, HEARTBEAT_INTERVAL));
+        }
+    }
+
+    private void warmUp() throws IOException {
+        for (int each = 0; each < WARM_UP_BURSTS; each++) {
+            for (Subject subject : subjects) {
+                subject.group.rebalance(Duration.ZERO);
+            }
         }
     }
 
