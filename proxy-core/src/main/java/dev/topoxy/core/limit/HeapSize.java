@@ -70,6 +70,8 @@ public final class HeapSize {
             return HEADER_BYTES + measure(optional.orElse(null));
         } else if (value instanceof ByteBuffer buffer) {
             return CONTAINER_BYTES + (long) buffer.capacity();
+        } else if (value instanceof Measured<?> measured) {
+            return SMALL_OBJECT_BYTES + measured.bytes();
         } else if (value instanceof MeasuredMap<?, ?> map) {
             return 2L * CONTAINER_BYTES + map.bytes();
         } else if (value instanceof Map<?, ?> map) {

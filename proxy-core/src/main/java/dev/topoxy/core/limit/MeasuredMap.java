@@ -38,6 +38,11 @@ public final class MeasuredMap<K, V> {
         return removed;
     }
 
+    /** Returns a view of the entries in their order. */
+    public Map<K, V> asMap() {
+        return Collections.unmodifiableMap(entries);
+    }
+
     /** Returns a view of the values in their order. */
     public Collection<V> values() {
         return Collections.unmodifiableCollection(entries.values());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,5 +83,14 @@ class HeapSizeTest {
         map.remove("a");
         map.remove("b");
         assertThat(HeapSize.of(map)).isEqualTo(empty);
+    }
+
+    @Test
+    void a_measured_part_counts_with_the_size_that_it_had() {
+        List<byte[]> part = new ArrayList<>(List.of(new byte[10_000]));
+        Measured<List<byte[]>> measured = Measured.of(part);
+        part.clear();
+
+        assertThat(HeapSize.of(List.of(measured))).isBetween(10_000L, 11_000L);
     }
 }

@@ -32,6 +32,9 @@ public final class GroupMembers {
     /** Heartbeats look for expired members at most this often. */
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
+    /** Joins and assignments do so more often, because a timeout may have caused them. All members send them at once. */
+    private static final Duration SWEEP_INTERVAL_IN_REBALANCE = Duration.ofMillis(100);
+
     private final Seats seats = new Seats();
     private final RebalanceLog rebalances = new RebalanceLog();
     private final Handovers handovers = new Handovers(seats, rebalances, this::kind);
@@ -45,7 +48,7 @@ public final class GroupMembers {
     private Optional<Instant> nextProbe = Optional.empty();
     private int generation;
     private long requests;
-    private Instant nextSweep = Instant.MIN;
+    private Instant lastSweep = Instant.MIN;
 
     /** Records that the coordinator has accepted a member. */
     public synchronized void accepted(Accepted event, Instant now) {
@@ -56,9 +59,7 @@ public final class GroupMembers {
             return;
         }
         seat.presence().seen(event.epoch(), requests++, now);
-        if (event.hasNews() || !now.isBefore(nextSweep)) {
-            removeExpired(now);
-        }
+        sweepIfDue(event.hasNews() ? SWEEP_INTERVAL_IN_REBALANCE : SWEEP_INTERVAL, now);
         if (event.join().isPresent()) {
             seat = joined(seat, event.join().get(), now);
         }
@@ -111,7 +112,7 @@ public final class GroupMembers {
         if (seats.isFull() || origin.memberId().length() > MAX_ID_CHARS) {
             return null;
         }
-        removeExpired(now);
+        sweepIfDue(SWEEP_INTERVAL_IN_REBALANCE, now);
         Seat added = seats.add(Member.of(
                 origin.memberId(),
                 origin.client().id(),
@@ -259,8 +260,14 @@ public final class GroupMembers {
         rebalances.restoring(tasks, now);
     }
 
+    private void sweepIfDue(Duration interval, Instant now) {
+        if (!now.isBefore(lastSweep.plus(interval)) || now.isBefore(lastSweep)) {
+            removeExpired(now);
+        }
+    }
+
     private void removeExpired(Instant now) {
-        nextSweep = now.plus(SWEEP_INTERVAL);
+        lastSweep = now;
         seats.matching(seat -> seat.presence().isExpired(now)).forEach(seat -> handovers.timedOut(seat, now));
         if (seats.matching(seat -> seat.presence().isWaiting()).isEmpty()) {
             rebalances.forgetWaiting(now.minus(Presence.ASSUMED_SESSION_TIMEOUT));

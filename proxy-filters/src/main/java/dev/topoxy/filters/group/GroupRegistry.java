@@ -128,13 +128,7 @@ public final class GroupRegistry implements Feature {
 
     /** Changes the layout of a known group, unless the new one is too large. */
     public void updateLayout(String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change) {
-        memberships.changeIfKnown(groupId, group -> {
-            ClassicLayout changed = change.apply(group.layout());
-            if (group.layout().equals(Optional.of(changed)) || HeapSize.of(changed) > maxPartialTopologyBytes) {
-                return;
-            }
-            group.layout(changed);
-        });
+        memberships.changeLayout(groupId, change, maxPartialTopologyBytes);
     }
 
     /** Records that the members of a classic group are no consumers. They are not tracked. */

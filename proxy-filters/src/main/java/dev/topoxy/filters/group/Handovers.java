@@ -1,10 +1,12 @@
 package dev.topoxy.filters.group;
 
 import dev.topoxy.filters.group.MemberEvent.Assignment;
+import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Seats.Seat;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -54,15 +56,25 @@ final class Handovers {
         seat.presence().assigned();
         before.forEach(gained::remove);
         if (!gained.isEmpty()) {
-            seats.matching(other -> exclusive(other.member()).stream().anyMatch(gained::contains))
-                    .forEach(other -> takeAway(other, gained, assignment, now));
+            owners(gained, assignment.work(), seat).forEach(other -> takeAway(other, gained, assignment, now));
         }
         return seats.replace(seat, seat.member().with(assignment.work(), now));
     }
 
+    /** Returns the members that still have some of the work that another has gained. Allocates no names of partitions. */
+    private List<Seat> owners(Set<String> gained, Work assigned, Seat receiver) {
+        if (kind.get() == GroupKind.STREAMS) {
+            return seats.matching(
+                    other -> !Collections.disjoint(gained, other.member().active()));
+        }
+        Partitions partitions =
+                assigned.without(receiver.member().work()).partitions().orElse(Partitions.NONE);
+        return seats.matching(
+                other -> partitions.overlaps(other.member().partitions().orElse(Partitions.NONE)));
+    }
+
     /** Records the first assignment in a round of the classic protocol. All members have joined by then. */
     void startRound(int generation, Instant now) {
-
         seats.matching(any -> true).forEach(each -> each.presence().roundStarted(generation, now));
         // Only static members stay in the group without a join. One that was just seen may use another proxy now.
         seats.matching(each -> each.presence().epoch() != generation

@@ -2,6 +2,7 @@ package dev.topoxy.filters.group;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Measured;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -47,7 +49,7 @@ final class Memberships {
         /** Whether its members are no consumers, such as the workers of Kafka Connect. */
         private volatile boolean isForeign;
 
-        private volatile Optional<ClassicLayout> layout = Optional.empty();
+        private volatile Optional<Measured<ClassicLayout>> layout = Optional.empty();
 
         private Entry(String groupId, long now) {
             firstSeen = now;
@@ -60,11 +62,7 @@ final class Memberships {
         }
 
         Optional<ClassicLayout> layout() {
-            return layout;
-        }
-
-        void layout(ClassicLayout changed) {
-            layout = Optional.of(changed);
+            return layout.map(Measured::value);
         }
 
         /** Returns whether its members are known to be consumers or stream threads. */
@@ -143,15 +141,23 @@ final class Memberships {
         return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
     }
 
-    /** Changes a group, and updates its size. */
-    synchronized void changeIfKnown(String groupId, Consumer<Entry> change) {
-        if (find(groupId).isPresent()) {
-            change(groupId, change);
-        }
+    /** Changes the layout of a known group, unless the new one is too large. */
+    synchronized void changeLayout(
+            String groupId, Function<Optional<ClassicLayout>, ClassicLayout> change, long maxBytes) {
+        find(groupId)
+                .map(Entry::layout)
+                .flatMap(
+                        before -> Optional.of(change.apply(before)).filter(after -> !before.equals(Optional.of(after))))
+                .map(Measured::of)
+                .filter(layout -> layout.bytes() <= maxBytes)
+                .ifPresent(layout -> change(groupId, group -> group.layout = Optional.of(layout)));
     }
 
-    void changeMembers(String groupId, Consumer<GroupMembers> change) {
-        changeIfKnown(groupId, group -> change.accept(group.members));
+    /** Changes the members of a known group, and updates its size. */
+    synchronized void changeMembers(String groupId, Consumer<GroupMembers> change) {
+        if (find(groupId).isPresent()) {
+            change(groupId, group -> change.accept(group.members));
+        }
     }
 
     private synchronized void change(String groupId, Consumer<Entry> change) {

@@ -46,6 +46,18 @@ public record Partitions(Map<String, List<Integer>> byTopic) {
         return Collections.binarySearch(byTopic.getOrDefault(topic, List.of()), partition) >= 0;
     }
 
+    boolean overlaps(Partitions others) {
+        for (Map.Entry<String, List<Integer>> topic : byTopic.entrySet()) {
+            List<Integer> theirs = others.byTopic.getOrDefault(topic.getKey(), List.of());
+            for (Integer number : topic.getValue()) {
+                if (Collections.binarySearch(theirs, number) >= 0) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Returns names such as {@code orders-3}. */
     public List<String> names() {
         List<String> names = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.core.limit.MeasuredMap;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Rebalance.Reason;
@@ -9,14 +10,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The last rebalances of one group. Not thread-safe. */
+/**
+ * The last rebalances of one group. It is measured after each join and assignment, so members and tasks are in maps that
+ * know their size. Not thread-safe.
+ */
 final class RebalanceLog {
 
     private static final int MAX_REBALANCES = 20;
@@ -71,9 +75,8 @@ final class RebalanceLog {
         private final Instant time;
         private final Cause cause;
         private final Trigger trigger;
-        private final Set<String> members = new LinkedHashSet<>(4);
-        private final Set<String> instances = new LinkedHashSet<>(4);
-        private final Map<String, Stop> stops = new LinkedHashMap<>(4);
+        private final MeasuredMap<String, String> instanceByMember = new MeasuredMap<>();
+        private final MeasuredMap<String, Stop> stops = new MeasuredMap<>();
         private Instant changed;
 
         /** The rounds of the classic protocol since the last of its members was added. */
@@ -94,16 +97,25 @@ final class RebalanceLog {
                     && (cause == Cause.ASSIGNMENT ? rounds == 0 : !isOver(this, SAME_CAUSE, now));
         }
 
+        private void forgetWaiting(Predicate<String> isForgotten) {
+            stops.asMap().entrySet().stream()
+                    .filter(each -> each.getValue().isWaiting() && isForgotten.test(each.getKey()))
+                    .map(Map.Entry::getKey)
+                    .toList()
+                    .forEach(stops::remove);
+        }
+
         private Rebalance view() {
             Map<Stop, List<String>> tasks = new LinkedHashMap<>();
-            stops.forEach((task, stop) ->
-                    tasks.computeIfAbsent(stop, first -> new ArrayList<>()).add(task));
+            stops.asMap()
+                    .forEach((task, stop) -> tasks.computeIfAbsent(stop, first -> new ArrayList<>())
+                            .add(task));
             return new Rebalance(
                     number,
                     time,
                     cause,
-                    List.copyOf(members),
-                    List.copyOf(instances),
+                    List.copyOf(instanceByMember.asMap().keySet()),
+                    instanceByMember.values().stream().distinct().toList(),
                     tasks.entrySet().stream()
                             .map(each -> new Interruption(
                                     each.getValue(), each.getKey().from, each.getKey().to, each.getKey().reason))
@@ -120,9 +132,8 @@ final class RebalanceLog {
         }
         newest.rounds = 0;
         newest.changed = now;
-        if (newest.members.size() < MAX_MEMBERS) {
-            newest.members.add(memberId);
-            newest.instances.add(instance);
+        if (newest.instanceByMember.size() < MAX_MEMBERS) {
+            newest.instanceByMember.replace(memberId, instance);
         }
     }
 
@@ -175,14 +186,20 @@ final class RebalanceLog {
         newest.changed = now;
         Stop stop = new Stop(from, Optional.empty(), Reason.MOVED);
         for (String task : tasks) {
-            boolean stoppedBefore = newestFirst.stream().anyMatch(each -> {
-                Stop known = each.stops.get(task);
-                return known != null && known.to.isEmpty();
-            });
-            if (!stoppedBefore && newest.stops.size() < MAX_TASKS) {
-                newest.stops.put(task, stop);
+            if (newest.stops.size() < MAX_TASKS && !isInterrupted(task)) {
+                newest.stops.replace(task, stop);
             }
         }
+    }
+
+    private boolean isInterrupted(String task) {
+        for (Entry each : newestFirst) {
+            Stop known = each.stops.get(task);
+            if (known != null && known.to.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a task waits for its next member. */
@@ -193,8 +210,14 @@ final class RebalanceLog {
 
     /** Records that a member has taken over tasks at the given time. */
     void started(Set<String> tasks, Instant time) {
-        newestFirst.forEach(each -> each.stops.replaceAll(
-                (task, stop) -> stop.isWaiting() && tasks.contains(task) ? stop.until(time) : stop));
+        for (Entry each : newestFirst) {
+            for (String task : tasks) {
+                Stop stop = each.stops.get(task);
+                if (stop != null && stop.isWaiting()) {
+                    each.stops.replace(task, stop.until(time));
+                }
+            }
+        }
     }
 
     /**
@@ -205,8 +228,14 @@ final class RebalanceLog {
      */
     void restoring(Map<String, Reason> tasks, Instant now) {
         Set<String> newer = new HashSet<>();
-        newestFirst.forEach(each ->
-                each.stops.replaceAll((task, stop) -> newer.add(task) ? stop.restoring(tasks.get(task), now) : stop));
+        for (Entry each : newestFirst) {
+            each.stops.asMap().forEach((task, stop) -> {
+                Stop changed = newer.add(task) ? stop.restoring(tasks.get(task), now) : stop;
+                if (!changed.equals(stop)) {
+                    each.stops.replace(task, changed);
+                }
+            });
+        }
     }
 
     /**
@@ -215,17 +244,16 @@ final class RebalanceLog {
      */
     void forgetWaiting(Instant before) {
         for (Entry each : newestFirst) {
-            if (each.changed.isBefore(before) && each.stops.values().removeIf(Stop::isWaiting)) {}
+            if (each.changed.isBefore(before)) {
+                each.forgetWaiting(any -> true);
+            }
         }
     }
 
     /** Forgets waiting tasks that no member will take over, because the topology no longer has their subtopology. */
     void forgetWaitingOutside(Set<String> subtopologies) {
         for (Entry each : newestFirst) {
-            each.stops
-                    .entrySet()
-                    .removeIf(stop ->
-                            stop.getValue().isWaiting() && !subtopologies.contains(Tasks.subtopology(stop.getKey())));
+            each.forgetWaiting(task -> !subtopologies.contains(Tasks.subtopology(task)));
         }
     }
 

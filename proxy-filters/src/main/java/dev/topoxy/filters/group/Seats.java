@@ -36,7 +36,9 @@ final class Seats {
     /** Changes the member of a seat, and returns the new seat. */
     Seat replace(Seat seat, Member changed) {
         Seat replacement = new Seat(changed, seat.presence);
-        seats.replace(changed.id(), replacement);
+        if (!replacement.equals(seats.get(changed.id()))) {
+            seats.replace(changed.id(), replacement);
+        }
         return replacement;
     }
 
