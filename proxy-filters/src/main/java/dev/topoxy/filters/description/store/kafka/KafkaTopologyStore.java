@@ -150,7 +150,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected boolean mayContain(String groupId) {
-        return documents().isOmitted(groupId) || documents().isNewer(groupId);
+        return documents().keys().isOmitted(groupId) || documents().keys().isNewer(groupId);
     }
 
     /** The id of a topology is derived from that of its cluster, so a document with this id is of the proxied cluster. */
@@ -216,7 +216,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private CompletableFuture<Void> put(GroupDocument document, Predicate<GroupDocument> mayShorten) {
         String groupId = document.groupId();
-        Optional<RecordKey> writable = documents().keyToWrite(groupId);
+        Optional<RecordKey> writable = documents().keys().keyToWrite(groupId);
         if (writable.isEmpty()) {
             return CompletableFuture.failedFuture(unreadable(groupId));
         }
@@ -231,7 +231,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private DescriptionStoreException unreadable(String groupId) {
         return new DescriptionStoreException(
-                documents().isNewer(groupId)
+                documents().keys().isNewer(groupId)
                         ? "A newer version of Topoxy has stored the descriptions of this group in topic "
                                 + topic().name() + ". They are kept unchanged. Upgrade this proxy."
                         : "The record of this group in topic " + topic().name()
@@ -293,7 +293,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Void> delete(String groupId) {
-        if (documents().isNewer(groupId)) {
+        if (documents().keys().isNewer(groupId)) {
             return CompletableFuture.failedFuture(unreadable(groupId));
         }
         Optional<Integer> partition = documents().find(groupId).map(TopicDocument::partition);
@@ -301,7 +301,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         boolean hasExpired = summary(groupId)
                 .filter(group -> group.lastSeen().isBefore(expiry))
                 .isPresent();
-        List<RecordKey> keys = documents().keysToDelete(groupId, hasExpired);
+        List<RecordKey> keys = documents().keys().keysToDelete(groupId, hasExpired);
         if (keys.isEmpty()) {
             documents().abandon(groupId);
         }
@@ -312,10 +312,10 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
-        if (documents().isNewer(groupId)) {
+        if (documents().keys().isNewer(groupId)) {
             return CompletableFuture.failedFuture(unreadable(groupId));
         }
-        if (documents().isOmitted(groupId)) {
+        if (documents().keys().isOmitted(groupId)) {
             return CompletableFuture.failedFuture(new StoreFullException("Topic " + topic().name()
                     + " has more groups than fit into memory, and this group is not loaded. Raise -Xmx."));
         }
@@ -334,7 +334,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
             return CompletableFuture.completedFuture(null);
         }
         byte[] value = seen.toString().getBytes(StandardCharsets.UTF_8);
-        RecordKey key = documents().keyOf(groupId, found.get()).seen();
+        RecordKey key = documents().keys().keyOf(groupId, found.get()).seen();
         var record = new ProducerRecord<>(topic().name(), found.get().partition(), key.text(), value);
         return topic().write(ownership().isUnclaimed(groupId) ? record : cluster.label(record))
                 .thenAccept(written -> {});

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.description.store.kafka;
 
-import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -10,28 +9,23 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.HistoryLimits;
-import dev.topoxy.filters.description.store.PackedJson;
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The documents in the topic. The order of the records decides which document is current, and every reader gets the
- * same result. The position of each document is kept in memory, with a copy of the document while there is plenty of
- * room. If two proxies write a group's document at the same time, both documents are merged. A document
- * with a qualified key takes precedence over one with the plain key. Thread-safe.
+ * same result. The position of each document is kept in memory. If two proxies write a group's document at the same
+ * time, both documents are merged. A document with a qualified key takes precedence over one with the plain key.
+ * Thread-safe.
  */
 final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
@@ -42,8 +36,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     private final String topic;
     private final HistoryLimits limits;
-    private final HeapShare share;
-    private final Records records;
+    private final DocumentContents contents;
+    private final DocumentKeys keys;
     private final KeyOwnership ownership;
     private final Store store;
 
@@ -51,18 +45,6 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private final ConcurrentHashMap<String, TopicDocument> held = new ConcurrentHashMap<>();
 
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
-
-    /** Documents that did not fit into memory. */
-    private volatile SkippedRecords omitted = new SkippedRecords();
-
-    /** While the topic is read again, the documents that did not fit before. */
-    private volatile SkippedRecords omittedBefore = new SkippedRecords();
-
-    /** Copies of documents that can be read from the topic again. */
-    private final BoundedMap<TopicDocument, PackedJson> copies;
-
-    /** Merged documents that no record contains yet. */
-    private final BoundedMap<TopicDocument, PackedJson> unwritten;
 
     /** Reads documents that are not cached in memory. */
     @FunctionalInterface
@@ -109,10 +91,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     TopicDocuments(String topic, int history, HeapShare share, Records records, KeyOwnership ownership, Store store) {
         this.topic = topic;
         this.limits = new HistoryLimits(history);
-        this.share = share;
-        this.copies = new BoundedMap<>(share.part(4));
-        this.unwritten = new BoundedMap<>(share);
-        this.records = records;
+        this.contents = new DocumentContents(share, records);
+        this.keys = new DocumentKeys(ownership, this::find);
         this.ownership = ownership;
         this.store = store;
     }
@@ -121,59 +101,8 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         return Optional.ofNullable(held.get(groupId));
     }
 
-    /** Returns whether the topic may have a document of the group that did not fit into memory. */
-    boolean isOmitted(String groupId) {
-        return !held.containsKey(groupId) && keys(groupId).anyMatch(this::isOmitted);
-    }
-
-    private boolean isOmitted(RecordKey key) {
-        return omitted.mayHave(key) || omittedBefore.mayHave(key);
-    }
-
-    private Stream<RecordKey> keys(String groupId) {
-        return Stream.of(RecordKey.plain(groupId), ownership.qualified(groupId));
-    }
-
-    RecordKey keyOf(String groupId, TopicDocument document) {
-        return document.qualified() ? ownership.qualified(groupId) : RecordKey.plain(groupId);
-    }
-
-    /** Returns whether the group's current document may have a format that this version cannot read. */
-    boolean isNewer(String groupId) {
-        boolean isQualified = find(groupId).filter(TopicDocument::qualified).isPresent();
-        return ownership.isNewer(ownership.qualified(groupId))
-                || (!isQualified && ownership.isNewer(RecordKey.plain(groupId)));
-    }
-
-    /** Returns the key for the next document of a group. Empty if that would replace a record that cannot be read. */
-    Optional<RecordKey> keyToWrite(String groupId) {
-        return isNewer(groupId)
-                ? Optional.empty()
-                : keys(groupId).filter(this::mayChange).findFirst();
-    }
-
-    /** Returns the keys that may have a document of the group, and that this proxy may delete. */
-    List<RecordKey> keysToDelete(String groupId, boolean hasExpired) {
-        TopicDocument found = held.get(groupId);
-        return keys(groupId)
-                .filter(key -> found == null ? isOmitted(key) : found.isAt(key))
-                // The proxies of all clusters keep an unclaimed document from expiring.
-                .filter(key -> hasExpired ? !ownership.isUnreadable(key) : mayChange(key))
-                .toList();
-    }
-
-    private boolean mayChange(RecordKey key) {
-        if (ownership.isUnreadable(key)) {
-            return false;
-        }
-        if (key.isQualified()) {
-            return true;
-        }
-        TopicDocument found = held.get(key.groupId());
-        if (found == null) {
-            return !ownership.isTaken(key) && !(isOmitted(key) && ownership.requiresClaim());
-        }
-        return !found.qualified() && !(ownership.isUnclaimed(key.groupId()) && ownership.requiresClaim());
+    DocumentKeys keys() {
+        return keys;
     }
 
     /** Stops using the group's document, which stays in the topic. */
@@ -196,7 +125,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     Optional<GroupDocument> document(String groupId, int versions) {
         for (TopicDocument found = held.get(groupId); found != null; found = held.get(groupId)) {
             try {
-                Optional<InputStream> json = open(found);
+                Optional<InputStream> json = contents.open(found);
                 if (json.isPresent()) {
                     return GroupDocumentJson.read(json.get(), versions);
                 }
@@ -204,17 +133,11 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
                     dropDeleted(groupId, found);
                 }
             } catch (DamagedDocumentException e) {
-                damaged(keyOf(groupId, found), found.partition(), found.offset(), e);
+                damaged(keys.keyOf(groupId, found), found.partition(), found.offset(), e);
                 drop(groupId, found);
             }
         }
         return Optional.empty();
-    }
-
-    private Optional<InputStream> open(TopicDocument found) {
-        return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
-                .map(PackedJson::open)
-                .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
     }
 
     /**
@@ -238,19 +161,12 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     private void drop(String groupId, TopicDocument document) {
         if (held.remove(groupId, document)) {
             ownership.removeUnclaimed(groupId);
-            release(document);
-        }
-    }
-
-    private void release(@Nullable TopicDocument document) {
-        if (document != null) {
-            copies.remove(document);
-            unwritten.remove(document);
+            contents.release(document);
         }
     }
 
     private void remove(String groupId) {
-        release(held.remove(groupId));
+        contents.release(held.remove(groupId));
         ownership.removeUnclaimed(groupId);
         store.unregister(groupId);
     }
@@ -273,7 +189,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
         boolean isOfInterest = ownership
                 .keyOf(record)
                 .map(RecordKey::groupId)
-                .filter(groupId -> held.containsKey(groupId) || isOmitted(groupId))
+                .filter(groupId -> held.containsKey(groupId) || keys.isOmitted(groupId))
                 .isPresent();
         if (isOfInterest) {
             read(record);
@@ -290,8 +206,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     }
 
     private synchronized void clear() {
-        omitted.clear();
-        omittedBefore.clear();
+        keys.clear();
         ownership.clear();
         held.keySet().forEach(this::remove);
     }
@@ -299,14 +214,14 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
     /** Removes all documents from memory. */
     @Override
     public void close() {
-        records.close();
+        contents.close();
         clear();
     }
 
     @Override
     public synchronized void readAll() {
-        omittedBefore.clear();
-        if (!omitted.isEmpty()) {
+        keys.finishReading();
+        if (keys.hasOmitted()) {
             log.warn(
                     "Topic {} has more groups than fit into memory. Loaded {} groups. The descriptions of the others"
                             + " are unavailable, but stay in the topic. Raise -Xmx.",
@@ -317,18 +232,17 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     @Override
     public synchronized boolean shouldReread() {
-        if (omitted.isEmpty() || !hasRoom()) {
+        if (!keys.hasOmitted() || !contents.hasRoom()) {
             return false;
         }
-        omittedBefore = omitted;
-        omitted = new SkippedRecords();
+        keys.startRereading();
         return true;
     }
 
     private void readTopology(RecordKey key, TopicRecord record, boolean isForeign) {
         String groupId = key.groupId();
         Optional<TopicDocument> before = find(groupId).filter(document -> document.isAt(key));
-        omitted.remove(key, record.partition());
+        keys.unmarkOmitted(key, record.partition());
         if (before.isPresent() && before.get().supersedes(record)) {
             return;
         }
@@ -390,43 +304,30 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
             }
         }
         TopicDocument document = TopicDocument.of(summary.digest(), key, record, true);
-        copy(document, json);
+        contents.copy(document, json);
         // The document comes first, because readers remove groups without a document from the index.
         TopicDocument previous = held.put(groupId, document);
         if (store.register(summary)) {
-            release(previous);
+            contents.release(previous);
             return;
         }
-        omitted.add(key, record.partition());
+        keys.markOmitted(key, record.partition());
         if (previous == null) {
             drop(groupId, document);
         } else {
-            release(document);
+            contents.release(document);
             held.put(groupId, previous);
         }
-    }
-
-    /** Keeps a copy while most of the share is free. Drops all copies when the index needs their memory. */
-    private void copy(TopicDocument document, byte[] json) {
-        if (share.used() < share.capacity() / 4) {
-            copies.tryPut(document, PackedJson.of(json));
-        } else if (!hasRoom()) {
-            copies.clear();
-        }
-    }
-
-    private boolean hasRoom() {
-        return share.used() < share.capacity() / 4 * 3;
     }
 
     /** Keeps a merged document that no record contains yet. Returns false if there is no memory for it. */
     private boolean holdMerged(GroupDocument merged, RecordKey key, TopicRecord record) {
         GroupSummary summary = merged.summary();
         TopicDocument document = TopicDocument.of(summary.digest(), key, record, false);
-        if (!unwritten.tryPut(document, PackedJson.of(GroupDocumentJson.write(merged)))) {
+        if (!contents.tryKeepUnwritten(document, GroupDocumentJson.write(merged))) {
             return false;
         }
-        release(held.put(summary.groupId(), document));
+        contents.release(held.put(summary.groupId(), document));
         boolean unused = store.register(summary);
         store.writeLater(summary.groupId());
         return true;
@@ -434,7 +335,7 @@ final class TopicDocuments implements SharedTopic.Sink, AutoCloseable {
 
     /** Merges two documents. Returns empty if the earlier one is gone or adds nothing to the later one. */
     private Optional<GroupDocument> merged(TopicDocument earlier, byte[] later) throws DamagedDocumentException {
-        Optional<InputStream> json = open(earlier);
+        Optional<InputStream> json = contents.open(earlier);
         if (json.isEmpty()) {
             return Optional.empty();
         }

@@ -54,17 +54,17 @@ class KeyOwnershipTest {
     }
 
     private Optional<String> written() {
-        return topic.documents.keyToWrite("g").map(RecordKey::text);
+        return topic.documents.keys().keyToWrite("g").map(RecordKey::text);
     }
 
     private List<String> deleted() {
-        return topic.documents.keysToDelete("g", false).stream()
+        return topic.documents.keys().keysToDelete("g", false).stream()
                 .map(RecordKey::text)
                 .toList();
     }
 
     private List<String> expired() {
-        return topic.documents.keysToDelete("g", true).stream()
+        return topic.documents.keys().keysToDelete("g", true).stream()
                 .map(RecordKey::text)
                 .toList();
     }
@@ -207,7 +207,7 @@ class KeyOwnershipTest {
         }
 
         assertThat(written()).contains(PLAIN);
-        assertThat(topic.documents.keyToWrite("other-10999")).get().matches(RecordKey::isQualified);
+        assertThat(topic.documents.keys().keyToWrite("other-10999")).get().matches(RecordKey::isQualified);
     }
 
     @Test

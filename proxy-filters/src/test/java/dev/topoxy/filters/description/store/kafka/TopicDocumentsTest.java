@@ -225,14 +225,14 @@ class TopicDocumentsTest {
         read(0, -1, document(version(1, "a")));
         assertThat(held.find("g")).isEmpty();
         held.readAll();
-        assertThat(held.isOmitted("g")).isTrue();
-        assertThat(held.isOmitted("other")).isFalse();
+        assertThat(held.keys().isOmitted("g")).isTrue();
+        assertThat(held.keys().isOmitted("other")).isFalse();
         assertThat(held.shouldReread()).isTrue();
 
         maxGroups = 1;
         held.readAgain(record(0));
         held.readAll();
-        assertThat(held.isOmitted("g")).isFalse();
+        assertThat(held.keys().isOmitted("g")).isFalse();
         assertThat(held.shouldReread()).isFalse();
         assertHistory("a");
     }
@@ -242,7 +242,7 @@ class TopicDocumentsTest {
         maxGroups = 0;
         read(0, -1, document(version(1, "a")));
         held.read(new TopicRecord("topology:g", Optional.empty(), 0, 1, 0, OptionalLong.empty(), Optional.empty()));
-        assertThat(held.isOmitted("g")).isFalse();
+        assertThat(held.keys().isOmitted("g")).isFalse();
 
         maxGroups = 1;
         held.readAgain(record(0));

@@ -1,0 +1,69 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.PackedJson;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON of the documents in the topic: from memory while there is plenty of room, or else from their records.
+ * Thread-safe.
+ */
+final class DocumentContents implements AutoCloseable {
+
+    private final HeapShare share;
+    private final TopicDocuments.Records records;
+
+    /** Copies of documents that can be read from the topic again. */
+    private final BoundedMap<TopicDocument, PackedJson> copies;
+
+    /** Merged documents that no record contains yet. */
+    private final BoundedMap<TopicDocument, PackedJson> unwritten;
+
+    DocumentContents(HeapShare share, TopicDocuments.Records records) {
+        this.share = share;
+        this.records = records;
+        this.copies = new BoundedMap<>(share.part(4));
+        this.unwritten = new BoundedMap<>(share);
+    }
+
+    /** Returns empty if the record is no longer in the topic. Blocks if it reads the topic. */
+    Optional<InputStream> open(TopicDocument found) {
+        return Optional.ofNullable((found.complete() ? copies : unwritten).get(found))
+                .map(PackedJson::open)
+                .or(() -> records.read(found.partition(), found.offset()).map(ByteArrayInputStream::new));
+    }
+
+    /** Keeps a copy while most of the share is free. Drops all copies when the index needs their memory. */
+    void copy(TopicDocument document, byte[] json) {
+        if (share.used() < share.capacity() / 4) {
+            copies.tryPut(document, PackedJson.of(json));
+        } else if (!hasRoom()) {
+            copies.clear();
+        }
+    }
+
+    boolean hasRoom() {
+        return share.used() < share.capacity() / 4 * 3;
+    }
+
+    /** Keeps a merged document. Returns false if there is no memory for it. */
+    boolean tryKeepUnwritten(TopicDocument document, byte[] json) {
+        return unwritten.tryPut(document, PackedJson.of(json));
+    }
+
+    void release(@Nullable TopicDocument document) {
+        if (document != null) {
+            copies.remove(document);
+            unwritten.remove(document);
+        }
+    }
+
+    @Override
+    public void close() {
+        records.close();
+    }
+}

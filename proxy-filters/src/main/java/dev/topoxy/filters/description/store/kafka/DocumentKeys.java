@@ -1,0 +1,111 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Decides under which keys the document of a group may be written or deleted. That depends on who owns a key, and on the
+ * documents that did not fit into memory. Thread-safe if one thread at a time changes it.
+ */
+final class DocumentKeys {
+
+    private final KeyOwnership ownership;
+    private final Function<String, Optional<TopicDocument>> held;
+
+    /** Documents that did not fit into memory. */
+    private volatile SkippedRecords omitted = new SkippedRecords();
+
+    /** While the topic is read again, the documents that did not fit before. */
+    private volatile SkippedRecords omittedBefore = new SkippedRecords();
+
+    /** Takes a function that returns the document of a group, if it is in memory. */
+    DocumentKeys(KeyOwnership ownership, Function<String, Optional<TopicDocument>> held) {
+        this.ownership = ownership;
+        this.held = held;
+    }
+
+    /** Returns whether the topic may have a document of the group that did not fit into memory. */
+    boolean isOmitted(String groupId) {
+        return held.apply(groupId).isEmpty() && keys(groupId).anyMatch(this::isOmitted);
+    }
+
+    private boolean isOmitted(RecordKey key) {
+        return omitted.mayHave(key) || omittedBefore.mayHave(key);
+    }
+
+    private Stream<RecordKey> keys(String groupId) {
+        return Stream.of(RecordKey.plain(groupId), ownership.qualified(groupId));
+    }
+
+    RecordKey keyOf(String groupId, TopicDocument document) {
+        return document.qualified() ? ownership.qualified(groupId) : RecordKey.plain(groupId);
+    }
+
+    /** Returns whether the group's current document may have a format that this version cannot read. */
+    boolean isNewer(String groupId) {
+        boolean isQualified =
+                held.apply(groupId).filter(TopicDocument::qualified).isPresent();
+        return ownership.isNewer(ownership.qualified(groupId))
+                || (!isQualified && ownership.isNewer(RecordKey.plain(groupId)));
+    }
+
+    /** Returns the key for the next document of a group. Empty if that would replace a record that cannot be read. */
+    Optional<RecordKey> keyToWrite(String groupId) {
+        return isNewer(groupId)
+                ? Optional.empty()
+                : keys(groupId).filter(this::mayChange).findFirst();
+    }
+
+    /** Returns the keys that may have a document of the group, and that this proxy may delete. */
+    List<RecordKey> keysToDelete(String groupId, boolean hasExpired) {
+        TopicDocument found = held.apply(groupId).orElse(null);
+        return keys(groupId)
+                .filter(key -> found == null ? isOmitted(key) : found.isAt(key))
+                // The proxies of all clusters keep an unclaimed document from expiring.
+                .filter(key -> hasExpired ? !ownership.isUnreadable(key) : mayChange(key))
+                .toList();
+    }
+
+    private boolean mayChange(RecordKey key) {
+        if (ownership.isUnreadable(key)) {
+            return false;
+        }
+        if (key.isQualified()) {
+            return true;
+        }
+        TopicDocument found = held.apply(key.groupId()).orElse(null);
+        if (found == null) {
+            return !ownership.isTaken(key) && !(isOmitted(key) && ownership.requiresClaim());
+        }
+        return !found.qualified() && !(ownership.isUnclaimed(key.groupId()) && ownership.requiresClaim());
+    }
+
+    void markOmitted(RecordKey key, int partition) {
+        omitted.add(key, partition);
+    }
+
+    void unmarkOmitted(RecordKey key, int partition) {
+        omitted.remove(key, partition);
+    }
+
+    boolean hasOmitted() {
+        return !omitted.isEmpty();
+    }
+
+    /** Keeps the omitted keys until the topic has been read again. */
+    void startRereading() {
+        omittedBefore = omitted;
+        omitted = new SkippedRecords();
+    }
+
+    void finishReading() {
+        omittedBefore.clear();
+    }
+
+    void clear() {
+        omitted.clear();
+        omittedBefore.clear();
+    }
+}
