@@ -17,12 +17,9 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.GroupCatalog;
 import dev.topoxy.filters.application.TopologySummaryCache;
 import dev.topoxy.filters.application.TopologyVersions;
-import dev.topoxy.filters.application.TopologyWatcher;
-import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.deploy.DeploymentFilters;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
@@ -33,18 +30,11 @@ import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.discovery.Discovery;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.fleet.Mode;
-import dev.topoxy.filters.group.ConsumerGroups;
-import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.group.classic.ClassicGroups;
-import dev.topoxy.filters.offset.OffsetFeature;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
-import dev.topoxy.filters.traffic.TopicUse;
-import dev.topoxy.filters.traffic.Traffic;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -86,14 +76,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final Optional<RelayMetrics> relayMetrics;
     private final TopologyMetrics topologyMetrics;
     private final TelemetryMetrics telemetryMetrics;
-    private final GroupRegistry groups;
-    private final ClassicGroups classicGroups;
-    private final Traffic traffic;
-    private final TopologyWatcher topologies;
-    private final OffsetFeature offsets;
+    private final ClusterModel model;
     private final RollingDeployments deployments;
     private final ReloadableService store;
-    private final Fleet fleet;
 
     private ClusterConfig config;
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
@@ -103,9 +88,6 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Discovery> discovery = Optional.empty();
     private Optional<Applications> applications = Optional.empty();
-
-    /** Outlasts a time without any feature, because the first one has subscribed to the groups for good. */
-    private Optional<Applications> lastApplications = Optional.empty();
 
     private volatile Feature features = Feature.NONE;
     private volatile List<MetricSource> metrics = List.of();
@@ -124,18 +106,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         relayMetrics = counting ? Optional.of(new RelayMetrics(name)) : Optional.empty();
         topologyMetrics = new TopologyMetrics(name);
         telemetryMetrics = new TelemetryMetrics(name);
-        groups = new GroupRegistry(heap.groups(), System::nanoTime);
-        classicGroups = new ClassicGroups(groups, heap.groups());
-        traffic = new Traffic(heap.groups(), System::nanoTime, InstantSource.system());
-        groups.subscribe(traffic::record);
-        offsets = new OffsetFeature(name, groups, traffic, heap.groups(), System::nanoTime, InstantSource.system());
+        model = new ClusterModel(name, mode, heap, fleetInterval());
         deployments = new RollingDeployments(
                 TopologyChangeSettings.OFF, heap.groups(), System::nanoTime, InstantSource.system());
         store = new ReloadableService(name, topologyMetrics, heap.store(), heap.groups());
-        fleet = new Fleet(groups, fleetInterval(), heap.groups(), System::nanoTime);
-        topologies = new TopologyWatcher(
-                fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), heap.groups(), InstantSource.system());
-        groups.subscribe(topologies::record);
     }
 
     /** Returns whether these settings are for the same cluster: they have its name and one of its bootstrap servers. */
@@ -165,13 +139,13 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         ClusterConfig previous = config;
         config = next;
         store.settle(next.serviceSetup());
-        offsets.configure(Optional.of(next.access()).filter(any -> next.queries()));
+        model.offsets().configure(Optional.of(next.access()).filter(any -> next.queries()));
         deployments.configure(
                 next.topologyDescription().isPresent() ? next.topologyChanges() : TopologyChangeSettings.OFF);
         if (descriptions.isEmpty() || !next.topologyDescription().equals(previous.topologyDescription())) {
             descriptions = next.topologyDescription()
                     .map(settings -> new TopologyDescriptionFilters(
-                            store, settings, groups, topologyMetrics, heap.groups(), System::nanoTime));
+                            store, settings, model.groups(), topologyMetrics, heap.groups(), System::nanoTime));
         }
         Optional<KafkaTopologyStore> previousStore = kafkaStore;
         kafkaStore = descriptions
@@ -181,7 +155,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         kafkaStore.ifPresent(kafka -> kafka.askForClusterId(next.upstream()));
         if (!interval(next).equals(interval(previous)) || !kafkaStore.equals(previousStore)) {
             stopFleetExchange();
-            fleet.reset(fleetInterval());
+            model.fleet().reset(fleetInterval());
         }
         configureTelemetry(previous);
         fleetExchange = fleetExchange.or(() -> kafkaStore.map(this::startFleetExchange));
@@ -190,9 +164,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         applications = descriptions.isEmpty() && telemetry.isEmpty() && discovery.isEmpty()
                 ? Optional.empty()
                 : Optional.of(newApplications());
-        lastApplications = applications.isPresent() ? applications : lastApplications;
-        lastApplications.ifPresent(each -> each.storeTimelinesIn(
-                descriptions.flatMap(any -> store.history()).flatMap(TopologyHistory::timelines)));
+        model.storeTimelinesIn(descriptions.flatMap(any -> store.history()));
 
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
@@ -212,15 +184,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         .<Feature>map(each -> new DeploymentFilters(deployments, each))
                         .orElse(Feature.NONE),
                 descriptions.map(Feature.class::cast).orElse(Feature.NONE),
-                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
-                descriptions.isPresent() || telemetry.isPresent()
-                        ? Feature.inOrder(List.of(
-                                groups,
-                                classicGroups,
-                                new ConsumerGroups(groups, traffic.names()::nameOf),
-                                traffic,
-                                offsets))
-                        : Feature.NONE));
+                telemetry
+                        .map(each -> each.feature(model.fleet()::mayHaveMember))
+                        .orElse(Feature.NONE),
+                descriptions.isPresent() || telemetry.isPresent() ? model.observers() : Feature.NONE));
     }
 
     private void configureTelemetry(ClusterConfig previous) {
@@ -232,7 +199,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         telemetry = config.telemetry()
                 .map(settings ->
                         new TelemetryFilters(name, settings, heap.telemetry(), heap.groups(), telemetryMetrics));
-        telemetry.ifPresent(filters -> filters.nameTopicsWith(topologies::topicsRead));
+        telemetry.ifPresent(filters -> filters.nameTopicsWith(model.topologies()::topicsRead));
     }
 
     private void configureDiscovery(ClusterConfig previous) {
@@ -241,9 +208,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         }
         discovery.ifPresent(Discovery::close);
         discovery = config.discover()
-                ? Optional.of(Discovery.start(name, config.access(), offsets.queries(), fleet, heap.groups()))
+                ? Optional.of(
+                        Discovery.start(name, config.access(), model.offsets().queries(), model.fleet(), heap.groups()))
                 : Optional.empty();
-        topologies.include(discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE));
+        model.topologies().include(discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE));
     }
 
     private static Optional<Duration> interval(ClusterConfig config) {
@@ -256,7 +224,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     private FleetExchange startFleetExchange(KafkaTopologyStore kafka) {
         FleetExchange created = new FleetExchange(
-                fleet,
+                model.fleet(),
                 mode,
                 telemetry.map(TelemetryFilters::exchange),
                 heap.telemetry(),
@@ -275,7 +243,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
         Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
         TopologyVersions versions = new TopologyVersions(
-                topologies,
+                model.topologies(),
                 live,
                 history,
                 config.topologyDescription()
@@ -286,31 +254,14 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 InstantSource.system());
         GroupCatalog catalog = new GroupCatalog(
                 name,
-                groups,
+                model.groups(),
                 history,
                 versions,
                 deployments::find,
                 deployments::allowed,
                 summaries,
                 InstantSource.system());
-        return lastApplications
-                .map(previous -> previous.with(catalog, fleet, live))
-                .orElseGet(() -> new Applications(
-                                catalog,
-                                fleet,
-                                live,
-                                new ClusterOffsets(
-                                        offsets.tracker(),
-                                        offsets::tick,
-                                        fleet,
-                                        mode,
-                                        heap.groups().part(6),
-                                        System::nanoTime,
-                                        InstantSource.system()),
-                                heap.groups(),
-                                heap.telemetry(),
-                                InstantSource.system())
-                        .with(TrafficSource.sharing(traffic, fleet)));
+        return model.applicationsWith(catalog, live);
     }
 
     Optional<Applications> applications() {
@@ -349,7 +300,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
         telemetry.ifPresent(TelemetryFilters::close);
-        offsets.close();
+        model.close();
         store.close();
     }
 }
