@@ -11,12 +11,8 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +29,12 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 public final class GroupCatalog {
 
     private final String cluster;
-    private final GroupRegistry registry;
     private final Optional<TopologyHistory> history;
     private final Function<String, Optional<Deployment>> deployments;
     private final Function<String, TopologyChanges> allowedChanges;
     private final DescriptionReader reader;
     private final TopologyVersions versions;
-    private final InstantSource clock;
+    private final GroupStates states;
 
     /** Selects the groups that this catalog shows. Empty if it shows all. */
     private final Optional<Predicate<String>> visible;
@@ -75,24 +70,22 @@ public final class GroupCatalog {
             InstantSource clock) {
         this.versions = versions;
         this.cluster = cluster;
-        this.registry = registry;
         this.history = history;
         this.deployments = deployments;
         this.allowedChanges = allowedChanges;
         this.reader = new DescriptionReader(cluster, cache);
-        this.clock = clock;
+        this.states = new GroupStates(this, registry, clock);
         this.visible = Optional.empty();
     }
 
     private GroupCatalog(GroupCatalog all, Predicate<String> visible) {
         this.cluster = all.cluster;
-        this.registry = all.registry;
         this.history = all.history;
         this.deployments = all.deployments;
         this.allowedChanges = all.allowedChanges;
         this.reader = all.reader;
         this.versions = all.versions;
-        this.clock = all.clock;
+        this.states = all.states.in(this);
         this.visible = Optional.of(visible);
     }
 
@@ -110,7 +103,7 @@ public final class GroupCatalog {
         return visible.isEmpty() || visible.get().test(id);
     }
 
-    private Optional<GroupView> view(String id) {
+    Optional<GroupView> view(String id) {
         return shows(id) ? versions.watcher().streamsGroup(id) : Optional.empty();
     }
 
@@ -155,15 +148,13 @@ public final class GroupCatalog {
         return Stream.concat(stored().stream(), seen).distinct().sorted().toList();
     }
 
-    private boolean hasPartialTopology(String id) {
+    boolean hasPartialTopology(String id) {
         return topologyState(id).topology().isPresent();
     }
 
     /** Returns the number of groups in each state. Does not block. */
     public Map<DescriptionState, Integer> counts() {
-        Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
-        ids().forEach(id -> counts.merge(state(id), 1, Integer::sum));
-        return counts;
+        return states.counts();
     }
 
     /** Returns the number of groups with a stored description. Does not block. */
@@ -175,36 +166,7 @@ public final class GroupCatalog {
 
     /** Returns a group, if it is known. Does not block. */
     public Optional<Group> group(String id) {
-        Optional<GroupView> view = view(id);
-        Optional<GroupSummary> summary = summary(id);
-        TopologyState seen = topologyState(id);
-        if (view.isEmpty() && summary.isEmpty() && seen.topology().isEmpty()) {
-            return Optional.empty();
-        }
-        DescriptionState state = state(id);
-        Optional<Origin> origin = current(id).map(CurrentVersion::origin);
-        return Optional.of(new Group(
-                id,
-                state,
-                view.flatMap(GroupView::rejection)
-                        .map(rejection -> state == DescriptionState.STORED
-                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
-                                : rejection)
-                        .orElseGet(() -> state.reason(origin, seen, view.isPresent())),
-                summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
-                        .map(kept -> kept.id().toString())
-                        .or(() -> view.flatMap(GroupView::topology)
-                                .map(topology -> topology.id().toString())),
-                view.flatMap(GroupView::topology).map(topology -> topology.epoch()),
-                view.map(GroupView::firstSeen).map(this::ago),
-                view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
-                view.map(GroupView::members)
-                        .orElseGet(() -> registry.membership(id)
-                                .map(known -> known.members().size())
-                                .orElse(0)),
-                view.flatMap(GroupView::partialTopology).isPresent() || !origin.equals(Optional.of(Origin.PUSHED))
-                        ? seen.topology()
-                        : Optional.empty()));
+        return states.group(id);
     }
 
     /**
@@ -334,34 +296,6 @@ public final class GroupCatalog {
     /** Returns what the store knows about a group without reading its descriptions. Does not block. */
     public Optional<GroupSummary> summary(String id) {
         return history(id).flatMap(kept -> kept.summary(id));
-    }
-
-    /**
-     * Returns the state of a group. The state is {@code STORED} only if the stored description belongs to the group's
-     * current topology.
-     */
-    private DescriptionState state(String id) {
-        Optional<GroupView> view = view(id);
-        Optional<Origin> origin = current(id).map(CurrentVersion::origin);
-        boolean isPushed = origin.equals(Optional.of(Origin.PUSHED))
-                && (view.flatMap(GroupView::topology).isEmpty() || versions.runsPushedVersion(id));
-        if (isPushed || origin.equals(Optional.of(Origin.PUBLISHED))) {
-            return DescriptionState.STORED;
-        }
-        if (view.flatMap(GroupView::rejection).isPresent()) {
-            return DescriptionState.REFUSED;
-        }
-        if (view.flatMap(GroupView::sinceRequest).isPresent()) {
-            return DescriptionState.REQUESTED;
-        }
-        return view.map(GroupView::canPush).orElse(false)
-                        || !(origin.equals(Optional.of(Origin.OBSERVED)) || hasPartialTopology(id))
-                ? DescriptionState.NOT_REQUESTED
-                : DescriptionState.PARTIAL;
-    }
-
-    private Instant ago(Duration duration) {
-        return clock.instant().minus(duration).truncatedTo(ChronoUnit.SECONDS);
     }
 
     /**
