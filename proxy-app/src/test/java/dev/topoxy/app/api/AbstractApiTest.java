@@ -144,13 +144,14 @@ abstract class AbstractApiTest {
 
     /** Lets a client that cannot push descriptions join a group. */
     void joinWithoutDescription(String group, String topic) {
-        registry.learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
-        registry.learnPartialTopology(
-                group,
-                new StreamsGroupHeartbeatRequestData.Topology()
-                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
-                                .setSubtopologyId("0")
-                                .setSourceTopics(List.of(topic)))));
+        registry.streams().learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
+        registry.streams()
+                .learnPartialTopology(
+                        group,
+                        new StreamsGroupHeartbeatRequestData.Topology()
+                                .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                        .setSubtopologyId("0")
+                                        .setSourceTopics(List.of(topic)))));
     }
 
     HttpResponse<String> get(String path) throws Exception {

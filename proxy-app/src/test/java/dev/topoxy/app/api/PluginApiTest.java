@@ -39,7 +39,7 @@ class PluginApiTest extends AbstractApiTest {
                         HeapShare.unlimited(),
                         System::nanoTime)
                 .history());
-        registry.learn(TOPOLOGY);
+        registry.streams().learn(TOPOLOGY);
     }
 
     @Test
@@ -57,7 +57,7 @@ class PluginApiTest extends AbstractApiTest {
     @Test
     void a_list_finds_the_groups_that_the_plugin_has() throws Exception {
         plugin.stored.put(TOPOLOGY, Descriptions.withProcessor("enrich"));
-        registry.learn(new TopologyVersion("other", 0, new Uuid(8, 8)));
+        registry.streams().learn(new TopologyVersion("other", 0, new Uuid(8, 8)));
 
         assertThat(json("/api/v1/clusters/main/groups?state=stored").findValuesAsText("group"))
                 .containsExactly("g");

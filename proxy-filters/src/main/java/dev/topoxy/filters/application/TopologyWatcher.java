@@ -114,7 +114,7 @@ public final class TopologyWatcher {
     Set<String> groupIds() {
         Set<String> ids = new HashSet<>(registry.groupIds());
         ids.addAll(fleet.groupIds());
-        registry.view().forEach(view -> ids.add(view.groupId()));
+        registry.streams().view().forEach(view -> ids.add(view.groupId()));
         ids.addAll(discovered.ids());
         return ids;
     }
@@ -175,7 +175,8 @@ public final class TopologyWatcher {
 
     /** Returns a group with the streams protocol, unless it has returned to the classic one. */
     Optional<GroupView> streamsGroup(String groupId) {
-        return registry.view(groupId)
+        return registry.streams()
+                .view(groupId)
                 .filter(view -> registry.layout(groupId).isEmpty()
                         || !registry.membership(groupId)
                                 .flatMap(Membership::protocol)

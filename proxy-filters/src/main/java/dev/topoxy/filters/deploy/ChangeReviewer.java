@@ -198,7 +198,8 @@ final class ChangeReviewer {
 
     /** Returns the version that the broker describes, or otherwise the one that members have joined with. */
     private Optional<TopologyVersion> runningVersion(DescribedGroup group, String clusterId) {
-        return TopologyDescriptionIds.of(clusterId, group).or(() -> registry.current(group.groupId()));
+        return TopologyDescriptionIds.of(clusterId, group)
+                .or(() -> registry.streams().current(group.groupId()));
     }
 
     /** Starts a comparison with what the broker knows about the topics of the new version. */

@@ -124,7 +124,7 @@ final class DescriptionUpdateFilter
     }
 
     private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push) {
-        cluster.groups().pushed(push.groupId(), Optional.empty());
+        cluster.groups().streams().pushed(push.groupId(), Optional.empty());
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
@@ -133,7 +133,7 @@ final class DescriptionUpdateFilter
         ApiError error = PushErrors.of(failure);
         // The other errors say nothing about the group, because the client may not be a member.
         if (error.error() == Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) {
-            cluster.groups().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
+            cluster.groups().streams().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
         }
         return PushErrors.respond(push, failure, call, cluster.listener());
     }

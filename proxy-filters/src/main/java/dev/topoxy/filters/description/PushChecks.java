@@ -71,6 +71,7 @@ final class PushChecks {
         // Other clients must not prevent the members from being asked.
         if (member(push, call).isPresent()) {
             cluster.groups()
+                    .streams()
                     .current(push.groupId())
                     .filter(current -> current.epoch() == push.epoch())
                     .ifPresent(cluster.pushRequests()::markTooLarge);
@@ -111,8 +112,9 @@ final class PushChecks {
             requireEpoch(push, group.topology().epoch());
         }
         Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
-        topology.ifPresent(cluster.groups()::learn);
-        return topology.or(() -> cluster.groups().current(push.groupId())).orElseThrow(PushChecks::unknownTopology);
+        topology.ifPresent(cluster.groups().streams()::learn);
+        return topology.or(() -> cluster.groups().streams().current(push.groupId()))
+                .orElseThrow(PushChecks::unknownTopology);
     }
 
     /**
@@ -122,6 +124,7 @@ final class PushChecks {
     private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
         AcceptedMembers.Standing member = member(push, call).orElseThrow(() -> unknownMember(push));
         TopologyVersion topology = cluster.groups()
+                .streams()
                 .current(push.groupId())
                 .or(() -> member.joinedWith(push.groupId()))
                 .orElseThrow(PushChecks::unknownTopology);

@@ -73,7 +73,7 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
             if (call.version() < 1) {
                 return CompletableFuture.completedFuture(null);
             }
-            cluster.groups().markCanPush(groupId);
+            cluster.groups().streams().markCanPush(groupId);
             return broker.server(call, groupId)
                     .thenCompose(server -> server == NativeSupport.Server.PROXY
                             ? topologyOf(member, groupId, call)
@@ -95,9 +95,9 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         instance.admit();
         return call.connection().clusterId().thenApply(clusterId -> {
             TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
-            groups.learn(topology);
+            groups.streams().learn(topology);
             if (call.version() < 1) {
-                groups.learnPartialTopology(request.groupId(), joined);
+                groups.streams().learnPartialTopology(request.groupId(), joined);
             }
             cluster.pushRequests().joined(request.groupId(), instance);
             return groups.accepted().joined(call.connection().id(), request.memberId(), topology, instance);
@@ -125,12 +125,12 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         if (member.outdated()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Optional<TopologyVersion> current = cluster.groups().current(groupId);
+        Optional<TopologyVersion> current = cluster.groups().streams().current(groupId);
         if (current.isEmpty()) {
             current = member.joinedWith(groupId);
-            current.ifPresent(cluster.groups()::learn);
+            current.ifPresent(cluster.groups().streams()::learn);
         }
-        return current.isPresent() || !cluster.groups().startDescribing(groupId)
+        return current.isPresent() || !cluster.groups().streams().startDescribing(groupId)
                 ? CompletableFuture.completedFuture(current)
                 : describeTopology(groupId, call);
     }
@@ -140,10 +140,10 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                 .thenCombine(call.connection().clusterId(), PushRequestFilter::described)
                 .whenComplete((topology, failure) -> {
                     if (failure == null && topology.isPresent()) {
-                        cluster.groups().learn(topology.get());
+                        cluster.groups().streams().learn(topology.get());
                     } else {
                         // Without this, the broker would never be asked again.
-                        cluster.groups().describeFailed(groupId);
+                        cluster.groups().streams().describeFailed(groupId);
                     }
                 });
     }

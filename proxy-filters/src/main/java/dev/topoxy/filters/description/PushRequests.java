@@ -79,7 +79,7 @@ final class PushRequests {
         }
         if (mustAskGroup(topology, member, client)) {
             member.instance().ifPresent(instance -> instances.put(instance.id(), Step.SETTLED));
-            groups.pushRequested(topology.groupId());
+            groups.streams().pushRequested(topology.groupId());
             return true;
         }
         return canRefresh()
@@ -117,7 +117,7 @@ final class PushRequests {
                 .map(history -> history.summary(topology.groupId())
                         .filter(summary -> summary.baseId().equals(topology.id()))
                         .isPresent())
-                .orElseGet(() -> !groups.isPushOutstanding(topology.groupId()));
+                .orElseGet(() -> !groups.streams().isPushOutstanding(topology.groupId()));
     }
 
     private synchronized boolean advance(Instance instance, @Nullable Step from, Step to) {

@@ -100,7 +100,7 @@ public final class TopologyDescriptionFilters implements Feature {
 
     /** Returns whether this proxy or the plugin may hold state about the group, which must be deleted with it. */
     boolean remembers(String groupId) {
-        return groups.knows(groupId) || service.remembers(groupId);
+        return groups.streams().knows(groupId) || service.remembers(groupId);
     }
 
     /** Forgets a group that a client has deleted, and starts to delete its descriptions. */

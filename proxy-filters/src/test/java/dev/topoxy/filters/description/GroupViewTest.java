@@ -72,12 +72,12 @@ class GroupViewTest {
     }
 
     private GroupView view() {
-        return registry.view("g1").orElseThrow();
+        return registry.streams().view("g1").orElseThrow();
     }
 
     @Test
     void a_group_is_displayed_after_its_first_heartbeat() {
-        assertThat(registry.view()).isEmpty();
+        assertThat(registry.streams().view()).isEmpty();
         send(group.join("m1"), 1);
         now += Duration.ofSeconds(7).toNanos();
         send(group.heartbeat("m2"), 1);
@@ -87,7 +87,7 @@ class GroupViewTest {
         assertThat(view().lastSeen()).isEqualTo(Duration.ofSeconds(3));
         assertThat(view().members()).isEqualTo(2);
         assertThat(view().canPush()).isTrue();
-        assertThat(registry.view()).containsExactly(view());
+        assertThat(registry.streams().view()).containsExactly(view());
     }
 
     @Test
@@ -164,12 +164,12 @@ class GroupViewTest {
     @Test
     void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
         GroupRegistry small = new GroupRegistry(HeapShare.ofBytes(100_000), () -> now);
-        small.learn(group.topology());
+        small.streams().learn(group.topology());
         group.sourceTopic = "x".repeat(10_000);
-        small.learnPartialTopology("g1", group.join("m1").topology());
-        assertThat(small.view("g1").orElseThrow().partialTopology()).isEmpty();
+        small.streams().learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.streams().view("g1").orElseThrow().partialTopology()).isEmpty();
         group.sourceTopic = "x".repeat(1_000);
-        small.learnPartialTopology("g1", group.join("m1").topology());
-        assertThat(small.view("g1").orElseThrow().partialTopology()).isPresent();
+        small.streams().learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.streams().view("g1").orElseThrow().partialTopology()).isPresent();
     }
 }

@@ -10,7 +10,7 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;
@@ -242,8 +242,8 @@ class HeartbeatFilterTest {
                 .<StreamsGroupHeartbeatResponseData>send(group.heartbeat("m1"), 1)
                 .join();
         assertThat(response.errorCode()).isZero();
-        now = GroupRegistry.DESCRIBE_RETRY.toNanos();
-        assertThat(filters.groups().startDescribing(group.id)).isTrue();
+        now = StreamsGroups.DESCRIBE_RETRY.toNanos();
+        assertThat(filters.groups().streams().startDescribing(group.id)).isTrue();
     }
 
     @Test

@@ -32,20 +32,20 @@ class GroupRegistryTest {
 
     @Test
     void the_latest_topology_of_a_group_is_current() {
-        registry.learn(version("g", 1));
-        assertThat(registry.current("g")).contains(version("g", 1));
-        registry.learn(version("g", 2));
-        assertThat(registry.current("g")).contains(version("g", 2));
-        assertThat(registry.current("other")).isEmpty();
+        registry.streams().learn(version("g", 1));
+        assertThat(registry.streams().current("g")).contains(version("g", 1));
+        registry.streams().learn(version("g", 2));
+        assertThat(registry.streams().current("g")).contains(version("g", 2));
+        assertThat(registry.streams().current("other")).isEmpty();
     }
 
     @Test
     void a_describe_request_updates_known_groups_but_adds_none() {
-        registry.learnIfKnown(version("g", 1));
-        assertThat(registry.size()).isZero();
-        registry.learn(version("g", 1));
-        registry.learnIfKnown(version("g", 2));
-        assertThat(registry.current("g")).contains(version("g", 2));
+        registry.streams().learnIfKnown(version("g", 1));
+        assertThat(registry.streams().size()).isZero();
+        registry.streams().learn(version("g", 1));
+        registry.streams().learnIfKnown(version("g", 2));
+        assertThat(registry.streams().current("g")).contains(version("g", 2));
     }
 
     @Test
@@ -57,7 +57,7 @@ class GroupRegistryTest {
         for (int i = 0; i < 4; i++) {
             done.add(loops.submit(() -> {
                 start.await();
-                if (registry.startDescribing("g")) {
+                if (registry.streams().startDescribing("g")) {
                     describing.incrementAndGet();
                 }
                 return null;
@@ -70,64 +70,64 @@ class GroupRegistryTest {
         loops.shutdown();
         assertThat(describing).hasValue(1);
 
-        registry.learn(version("g", 1));
-        assertThat(registry.startDescribing("g")).isFalse();
+        registry.streams().learn(version("g", 1));
+        assertThat(registry.streams().startDescribing("g")).isFalse();
     }
 
     @Test
     void a_failed_describe_is_retried_after_a_delay() {
-        assertThat(registry.startDescribing("g")).isTrue();
-        registry.describeFailed("g");
-        assertThat(registry.startDescribing("g")).isFalse();
+        assertThat(registry.streams().startDescribing("g")).isTrue();
+        registry.streams().describeFailed("g");
+        assertThat(registry.streams().startDescribing("g")).isFalse();
         now.addAndGet(Duration.ofSeconds(30).toNanos() - 1);
-        assertThat(registry.startDescribing("g")).isFalse();
+        assertThat(registry.streams().startDescribing("g")).isFalse();
         now.incrementAndGet();
-        assertThat(registry.startDescribing("g")).isTrue();
+        assertThat(registry.streams().startDescribing("g")).isTrue();
     }
 
     @Test
     void inactive_groups_expire() {
-        registry.learn(version("dead", 1));
-        registry.learn(version("alive", 1));
+        registry.streams().learn(version("dead", 1));
+        registry.streams().learn(version("alive", 1));
         for (int minutes = 0; minutes < 70; minutes++) {
             now.addAndGet(Duration.ofMinutes(1).toNanos() + 1);
-            assertThat(registry.current("alive")).isPresent();
+            assertThat(registry.streams().current("alive")).isPresent();
         }
-        assertThat(registry.size()).isEqualTo(1);
+        assertThat(registry.streams().size()).isEqualTo(1);
     }
 
     @Test
     void a_group_of_older_clients_does_not_expire_while_it_sends_heartbeats() {
-        registry.learn(version("old clients", 1));
+        registry.streams().learn(version("old clients", 1));
         for (int minutes = 0; minutes < 70; minutes++) {
             now.addAndGet(Duration.ofMinutes(1).toNanos() + 1);
             accept("c1", "old clients", "m");
-            registry.learn(version("other", 1));
+            registry.streams().learn(version("other", 1));
         }
-        assertThat(registry.view("old clients")).isPresent();
+        assertThat(registry.streams().view("old clients")).isPresent();
     }
 
     @Test
     void the_least_recently_used_groups_are_evicted() {
         for (int i = 0; i < 1_000; i++) {
             now.incrementAndGet();
-            registry.learn(version("g" + i, i));
-            registry.current("g0");
+            registry.streams().learn(version("g" + i, i));
+            registry.streams().current("g0");
         }
-        assertThat(registry.size()).isBetween(50, 300);
+        assertThat(registry.streams().size()).isBetween(50, 300);
         assertThat(share.used()).isLessThanOrEqualTo(share.capacity());
-        assertThat(registry.current("g0")).isPresent();
-        assertThat(registry.current("g999")).isPresent();
-        assertThat(registry.current("g1")).isEmpty();
+        assertThat(registry.streams().current("g0")).isPresent();
+        assertThat(registry.streams().current("g999")).isPresent();
+        assertThat(registry.streams().current("g1")).isEmpty();
     }
 
     @Test
     void groups_with_long_ids_use_limited_memory() {
         for (int i = 0; i < 1_000; i++) {
             now.incrementAndGet();
-            registry.learn(version("x".repeat(32_700) + i, i));
+            registry.streams().learn(version("x".repeat(32_700) + i, i));
         }
-        assertThat(registry.size()).isLessThanOrEqualTo(3);
+        assertThat(registry.streams().size()).isLessThanOrEqualTo(3);
     }
 
     @Test
@@ -166,7 +166,7 @@ class GroupRegistryTest {
             groups.instances().of(join, "thread");
         }
 
-        assertThat(groups.view())
+        assertThat(groups.streams().view())
                 .hasSize(300)
                 .allSatisfy(group -> assertThat(group.members()).isEqualTo(5));
         assertThat(gateway.used()).isLessThan(gateway.capacity() / 4);
@@ -185,11 +185,11 @@ class GroupRegistryTest {
 
     @Test
     void a_deleted_group_is_unknown() {
-        registry.learn(version("g", 1));
+        registry.streams().learn(version("g", 1));
         registry.forget("g");
         registry.forget("never known");
-        assertThat(registry.current("g")).isEmpty();
-        assertThat(registry.startDescribing("g")).isTrue();
+        assertThat(registry.streams().current("g")).isEmpty();
+        assertThat(registry.streams().startDescribing("g")).isTrue();
     }
 
     private void accept(String connection, String groupId, String memberId) {

@@ -98,7 +98,7 @@ public final class PluginHistory implements TopologyHistory {
     }
 
     private Optional<TopologyVersion> topology(String groupId) {
-        return registry.view(groupId).flatMap(GroupView::topology);
+        return registry.streams().view(groupId).flatMap(GroupView::topology);
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class PluginHistory implements TopologyHistory {
     @Override
     public boolean isOmitted(String groupId) {
         return summary(groupId).isEmpty()
-                && !registry.isPushOutstanding(groupId)
+                && !registry.streams().isPushOutstanding(groupId)
                 && topology(groupId)
                         .filter(topology -> missing.get(topology) == null)
                         .isPresent();
