@@ -11,37 +11,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Runs the rounds. A workload that fails is reported and skipped. The results of the others are still written. */
 final class Bench {
 
-    private static final String HAPROXY_LISTENER = "HAPROXY";
     private static final Path DIRECTORY = Workspace.target("bench");
 
     private final Options options;
     private final Optional<Path> haproxy = HaProxy.program();
-    private final Map<String, Integer> proxyPorts = new LinkedHashMap<>();
-    private final int haproxyPort = FreePorts.one();
     private final FleetMeasurement.Links fleetLinks = new FleetMeasurement.Links(FreePorts.one(), FreePorts.one());
     private final BenchResults samples;
     private final List<Workload> workloads;
-    private final Optional<TlsRoutes> tls;
+    private final Routes routes;
     private boolean failed;
 
     private Bench(Options options) {
         this.options = options;
         this.samples = new BenchResults(options.run(LocalDate.now(ZoneOffset.UTC)));
         this.workloads = Workloads.named(options.workloads());
-        this.tls =
-                workloads.stream().anyMatch(Workload::tls) ? Optional.of(new TlsRoutes(DIRECTORY)) : Optional.empty();
-        options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
+        this.routes = new Routes(options, haproxy, DIRECTORY);
     }
 
     public static void main(String[] args) throws IOException {
@@ -95,56 +87,8 @@ final class Bench {
                 .withProperty("log.segment.delete.delay.ms", "1000")
                 // With ten thousand members, joining takes longer than the default session timeout.
                 .withProperty("group.streams.session.timeout.ms", "3600000")
-                .withProperty("group.streams.max.session.timeout.ms", "3600000")
-                .withAdvertisedListener(HAPROXY_LISTENER, "127.0.0.1:" + haproxyPort);
-        for (Map.Entry<String, Integer> proxy : proxyPorts.entrySet()) {
-            spec = spec.withAdvertisedListener(listener(proxy.getKey()), "127.0.0.1:" + proxy.getValue());
-        }
-        spec = fleetLinks.addTo(spec);
-        return tls.isPresent() ? tls.get().addTo(spec) : spec;
-    }
-
-    /** Returns the name of a listener, which must be in upper case, for the name of a proxy. */
-    private String listener(String proxy) {
-        return "PROXY" + new ArrayList<>(proxyPorts.keySet()).indexOf(proxy);
-    }
-
-    /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
-    private void withRoutes(Workload workload, Testbed testbed, Consumer<List<BenchRoute>> action) {
-        KafkaBroker broker = testbed.cluster().broker();
-        List<BenchRoute> routes = new ArrayList<>();
-        try {
-            if (workload.tls()) {
-                tls.orElseThrow().startRoutes(routes, broker, haproxy);
-            } else {
-                startRoutes(routes, broker, DIRECTORY);
-            }
-            action.accept(routes);
-        } finally {
-            routes.forEach(BenchRoute::close);
-        }
-    }
-
-    private void startRoutes(List<BenchRoute> routes, KafkaBroker broker, Path directory) {
-        if (options.baseline().isPresent()) {
-            routes.add(TopoxyRoute.start(TopoxyRoute.DEFAULT_PROFILE, broker.address(), directory));
-            routes.add(CommandProxy.baseline(options.baseline().get(), broker.address(), directory));
-            return;
-        }
-        routes.add(new DirectRoute(broker.address()));
-        haproxy.ifPresent(program -> routes.add(
-                HaProxy.start(program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), directory)));
-        for (String profile : TopoxyRoute.PROFILES) {
-            routes.add(TopoxyRoute.start(profile, broker.address(), directory));
-        }
-        options.proxies()
-                .forEach((name, command) -> routes.add(CommandProxy.start(
-                        name,
-                        command,
-                        proxyPorts.getOrDefault(name, 0),
-                        broker.address(),
-                        broker.address(listener(name)),
-                        directory.resolve("proxy-" + name.replaceAll("\\W", "_") + ".log"))));
+                .withProperty("group.streams.max.session.timeout.ms", "3600000");
+        return routes.addTo(fleetLinks.addTo(spec));
     }
 
     private interface Step {
@@ -168,14 +112,15 @@ final class Bench {
     private void measure(Workload workload, Testbed testbed) {
         print(workload.name() + ": preparing ...");
         workload.prepare(testbed);
+        KafkaBroker broker = testbed.cluster().broker();
         IntStream rounds = IntStream.rangeClosed(1, options.rounds());
         if (workload.cold()) {
             rounds.forEach(
-                    round -> withRoutes(workload, testbed, routes -> measureRound(workload, testbed, routes, round)));
+                    round -> routes.with(workload, broker, started -> measureRound(workload, testbed, started, round)));
         } else {
-            withRoutes(workload, testbed, routes -> {
-                routes.forEach(route -> warmUp(workload, testbed, route));
-                rounds.forEach(round -> measureRound(workload, testbed, routes, round));
+            routes.with(workload, broker, started -> {
+                started.forEach(route -> warmUp(workload, testbed, route));
+                rounds.forEach(round -> measureRound(workload, testbed, started, round));
             });
         }
     }

@@ -1,0 +1,85 @@
+package dev.topoxy.bench;
+
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaBroker;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Starts and stops the routes that a benchmark compares. */
+final class Routes {
+
+    private static final String HAPROXY_LISTENER = "HAPROXY";
+
+    private final Options options;
+    private final Optional<Path> haproxy;
+    private final Path directory;
+    private final Optional<TlsRoutes> tls;
+    private final Map<String, Integer> proxyPorts = new LinkedHashMap<>();
+    private final int haproxyPort = FreePorts.one();
+
+    Routes(Options options, Optional<Path> haproxy, Path directory) {
+        this.options = options;
+        this.haproxy = haproxy;
+        this.directory = directory;
+        boolean needsTls = Workloads.named(options.workloads()).stream().anyMatch(Workload::tls);
+        this.tls = needsTls ? Optional.of(new TlsRoutes(directory)) : Optional.empty();
+        options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
+    }
+
+    /** Adds the listeners that the routes need. The spec must have all other listeners already. */
+    ClusterSpec addTo(ClusterSpec spec) {
+        ClusterSpec extended = spec.withAdvertisedListener(HAPROXY_LISTENER, "127.0.0.1:" + haproxyPort);
+        for (Map.Entry<String, Integer> proxy : proxyPorts.entrySet()) {
+            extended = extended.withAdvertisedListener(listener(proxy.getKey()), "127.0.0.1:" + proxy.getValue());
+        }
+        return tls.isPresent() ? tls.get().addTo(extended) : extended;
+    }
+
+    /** Returns the name of a listener, which must be in upper case, for the name of a proxy. */
+    private String listener(String proxy) {
+        return "PROXY" + new ArrayList<>(proxyPorts.keySet()).indexOf(proxy);
+    }
+
+    /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
+    void with(Workload workload, KafkaBroker broker, Consumer<List<BenchRoute>> action) {
+        List<BenchRoute> routes = new ArrayList<>();
+        try {
+            if (workload.tls()) {
+                tls.orElseThrow().startRoutes(routes, broker, haproxy);
+            } else {
+                startPlaintext(routes, broker);
+            }
+            action.accept(routes);
+        } finally {
+            routes.forEach(BenchRoute::close);
+        }
+    }
+
+    private void startPlaintext(List<BenchRoute> routes, KafkaBroker broker) {
+        if (options.baseline().isPresent()) {
+            routes.add(TopoxyRoute.start(TopoxyRoute.DEFAULT_PROFILE, broker.address(), directory));
+            routes.add(CommandProxy.baseline(options.baseline().get(), broker.address(), directory));
+            return;
+        }
+        routes.add(new DirectRoute(broker.address()));
+        haproxy.ifPresent(program -> routes.add(
+                HaProxy.start(program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), directory)));
+        for (String profile : TopoxyRoute.PROFILES) {
+            routes.add(TopoxyRoute.start(profile, broker.address(), directory));
+        }
+        options.proxies()
+                .forEach((name, command) -> routes.add(CommandProxy.start(
+                        name,
+                        command,
+                        proxyPorts.getOrDefault(name, 0),
+                        broker.address(),
+                        broker.address(listener(name)),
+                        directory.resolve("proxy-" + name.replaceAll("\\W", "_") + ".log"))));
+    }
+}
