@@ -17,4 +17,18 @@ class OptionsTest {
             assertThat(options.workloads()).isNotEmpty();
         });
     }
+
+    @Test
+    void streams_stands_for_the_workloads_of_the_real_application() {
+        Options options = Options.parse(List.of("--workloads", "start,streams"), Path.of("."));
+
+        assertThat(options.workloads())
+                .containsExactlyInAnyOrder(
+                        "start",
+                        "streams-1k",
+                        "streams-20k",
+                        "streams-1k-eos",
+                        "streams-20k-eos",
+                        "streams-throughput");
+    }
 }

@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Runs the rounds. A workload that fails is reported and skipped. The results of the others are still written. */
@@ -65,6 +66,8 @@ final class Bench {
         print("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker ...");
         try (KafkaCluster cluster = KafkaCluster.start(spec())) {
             Testbed testbed = new Testbed(options, cluster, cluster.broker().address(), DIRECTORY);
+            attempt(Workloads.STREAMS, () -> measureStreams(testbed, false));
+            attempt(Workloads.STREAMS, () -> measureStreams(testbed, true));
             for (Workload workload : workloads) {
                 runIfSelected(workload.name(), () -> measure(workload, testbed));
             }
@@ -96,9 +99,12 @@ final class Bench {
     }
 
     private void runIfSelected(String workload, Step step) throws IOException {
-        if (!options.workloads().contains(workload)) {
-            return;
+        if (options.workloads().contains(workload)) {
+            attempt(workload, step);
         }
+    }
+
+    private void attempt(String workload, Step step) throws IOException {
         try {
             step.run();
         } catch (RuntimeException | IOException e) {
@@ -113,14 +119,15 @@ final class Bench {
         print(workload.name() + ": preparing ...");
         workload.prepare(testbed);
         KafkaBroker broker = testbed.cluster().broker();
+        Function<BenchRoute, Map<BenchMetric, Double>> run = route -> workload.run(testbed, route);
         IntStream rounds = IntStream.rangeClosed(1, options.rounds());
         if (workload.cold()) {
-            rounds.forEach(
-                    round -> routes.with(workload, broker, started -> measureRound(workload, testbed, started, round)));
+            rounds.forEach(round ->
+                    routes.with(workload, broker, started -> measureRound(workload.name(), started, round, run)));
         } else {
             routes.with(workload, broker, started -> {
                 started.forEach(route -> warmUp(workload, testbed, route));
-                rounds.forEach(round -> measureRound(workload, testbed, started, round));
+                rounds.forEach(round -> measureRound(workload.name(), started, round, run));
             });
         }
     }
@@ -128,22 +135,44 @@ final class Bench {
     private static void warmUp(Workload workload, Testbed testbed, BenchRoute route) {
         route.process().ifPresent(process -> {
             int runs = WarmUp.untilStable(() -> {
-                double before = process.cpuSeconds();
+                CpuClock cpu = process.startCpuClock();
                 workload.run(testbed, route);
-                return process.cpuSeconds() - before;
+                return cpu.seconds();
             });
             print(workload.name() + ", " + route.name() + ": warmed up with " + runs + " runs");
         });
     }
 
+    /** Measures the selected Streams workloads of one processing guarantee, with the same proxies and applications. */
+    private void measureStreams(Testbed testbed, boolean exactlyOnce) {
+        List<StreamsWorkload> selected = Workloads.streams(options.workloads()).stream()
+                .filter(workload -> workload.exactlyOnce() == exactlyOnce)
+                .toList();
+        if (selected.isEmpty()) {
+            return;
+        }
+        routes.withTlsOnBothSides(testbed.cluster().broker(), started -> {
+            try (StreamsMeasurement streams = new StreamsMeasurement(testbed)) {
+                print("streams: starting and warming up ...");
+                streams.prepare(started, exactlyOnce);
+                for (StreamsWorkload workload : selected) {
+                    // The warm-up has no backlog, so that workload gets a round that is not counted.
+                    for (int round = workload.rate().isPresent() ? 1 : 0; round <= options.rounds(); round++) {
+                        measureRound(workload.name(), started, round, route -> streams.run(workload, route));
+                    }
+                }
+            }
+        });
+    }
+
     /** Measures each route once. Each round starts with another route, so that the order favors none of them. */
-    private void measureRound(Workload workload, Testbed testbed, List<BenchRoute> routes, int round) {
-        for (int i = 0; i < routes.size(); i++) {
-            BenchRoute route = routes.get((round - 1 + i) % routes.size());
-            Map<BenchMetric, Double> results = workload.run(testbed, route);
-            results.forEach(
-                    (metric, value) -> samples.add(new Sample(workload.name(), route.name(), round, metric, value)));
-            print(workload.name() + ", round " + round + ", " + route.name() + ": " + results);
+    private void measureRound(
+            String workload, List<BenchRoute> started, int round, Function<BenchRoute, Map<BenchMetric, Double>> run) {
+        for (int i = 0; i < started.size(); i++) {
+            BenchRoute route = started.get(Math.floorMod(round - 1 + i, started.size()));
+            Map<BenchMetric, Double> results = run.apply(route);
+            results.forEach((metric, value) -> samples.add(new Sample(workload, route.name(), round, metric, value)));
+            print(workload + ", round " + round + ", " + route.name() + ": " + results);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.Arrays;
 /** The metrics of a benchmark, in the order of the columns in reports. */
 enum BenchMetric {
     MEGABYTES_PER_SECOND("MB/s", 0),
+    RECORDS_PER_SECOND("records/s", 0),
     CPU_SECONDS_PER_GB("CPU s/GB", 2),
     CPU_PERCENT("CPU %", 2),
     CPU_MICROS("CPU µs", 1),

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Runs ConsumerPerformance on a topic with records.
@@ -32,11 +33,14 @@ record ConsumeWorkload(String name, int recordBytes, int partitions, int idleCon
     @Override
     public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
         long records = testbed.options().records(recordBytes);
+        String group = "bench-" + UUID.randomUUID();
         try (IdleConnections idle = IdleConnections.open(route.bootstrap(), idleConnections, Optional.empty())) {
             Meter meter = Meter.start(route);
-            double throughput = PerfTools.consume(testbed, route, topic(), records);
+            double throughput = PerfTools.consume(testbed, route, topic(), group, records);
             idle.checkAlive();
-            return meter.perGigabyte(throughput, records * recordBytes);
+            Map<BenchMetric, Double> figures = meter.perGigabyte(throughput, records * recordBytes);
+            testbed.deleteGroup(route, group);
+            return figures;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -190,9 +190,9 @@ final class FleetMeasurement implements AutoCloseable {
 
     void round(int round) throws IOException {
         ProcessStats viewing = new ProcessStats(viewer.jvm().pid());
-        double viewerBefore = viewing.cpuSeconds();
-        List<Double> cpuBefore = fleets.stream()
-                .map(fleet -> fleet.real().process().cpuSeconds())
+        CpuClock viewerCpu = viewing.startCpuClock();
+        List<CpuClock> cpu = fleets.stream()
+                .map(fleet -> fleet.real().process().startCpuClock())
                 .toList();
         List<Long> bytesBefore =
                 fleets.stream().map(fleet -> fleet.real().bytes()).toList();
@@ -200,15 +200,11 @@ final class FleetMeasurement implements AutoCloseable {
         for (int i = 0; i < fleets.size(); i++) {
             MeasuredSidecar real = fleets.get(i).real();
             String subject = "sidecar among " + (fleets.get(i).others().size() + 1);
-            add(
-                    subject,
-                    round,
-                    BenchMetric.CPU_PERCENT,
-                    perSecond(real.process().cpuSeconds() - cpuBefore.get(i)) * 100);
+            add(subject, round, BenchMetric.CPU_PERCENT, perSecond(cpu.get(i).seconds()) * 100);
             add(subject, round, BenchMetric.BYTES_PER_SECOND, perSecond((double) real.bytes() - bytesBefore.get(i)));
             add(subject, round, BenchMetric.RSS_MEBIBYTES, real.process().rssMebibytes());
         }
-        add("viewer", round, BenchMetric.CPU_PERCENT, perSecond(viewing.cpuSeconds() - viewerBefore) * 100);
+        add("viewer", round, BenchMetric.CPU_PERCENT, perSecond(viewerCpu.seconds()) * 100);
         add("viewer", round, BenchMetric.RSS_MEBIBYTES, viewing.rssMebibytes());
         assertThat(tasks).as("clients and simulated sidecars").noneMatch(Future::isDone);
         checkViewer(SimulatedFleet.INSTANCES);

@@ -41,24 +41,27 @@ final class HaProxy {
      * Starts HAProxy for a broker that advertises its address.
      *
      * @param pem private key and certificate, if clients use TLS
+     * @param reencrypt whether the broker uses TLS too, with the same certificate
      */
-    static BenchRoute start(Path program, int port, String tcpBroker, Optional<Path> pem, Path directory) {
+    static BenchRoute start(
+            Path program, int port, String tcpBroker, Optional<Path> pem, boolean reencrypt, Path directory) {
+        String upstream = reencrypt ? " ssl verify required verifyhost localhost ca-file " + pem.orElseThrow() : "";
         Path config = directory.resolve(pem.isPresent() ? "haproxy-tls.cfg" : "haproxy.cfg");
         try {
             Files.writeString(config, """
-                    global
-                        nbthread 1
-                        maxconn 5000
-                    defaults
-                        mode tcp
-                        timeout connect 5s
-                        timeout client 1h
-                        timeout server 1h
-                    listen kafka
-                        bind 127.0.0.1:%d%s
-                        server broker %s
-                    """.formatted(
-                            port, pem.map(file -> " ssl crt " + file).orElse(""), tcpBroker));
+                global
+                    nbthread 1
+                    maxconn 5000
+                defaults
+                    mode tcp
+                    timeout connect 5s
+                    timeout client 1h
+                    timeout server 1h
+                listen kafka
+                    bind 127.0.0.1:%d%s
+                    server broker %s%s
+                """.formatted(
+                            port, pem.map(file -> " ssl crt " + file).orElse(""), tcpBroker, upstream));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

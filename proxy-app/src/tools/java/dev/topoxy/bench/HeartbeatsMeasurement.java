@@ -63,22 +63,21 @@ final class HeartbeatsMeasurement implements AutoCloseable {
         String where = store.equals("file") ? "directory: " + place : "topic: " + place.getFileName();
         Path config =
                 Files.writeString(place.resolve("topoxy.yaml"), """
-                admin: {listen: none}
-                clusters:
-                  - bootstrap.servers: %s
-                    listen: %s
-                    topology.description:
-                      group.streams.topology.description.class: %s
-                      plugin.config: {%s}
-                """.formatted(testbed.direct(), listen, store, where));
+                    admin: {listen: none}
+                    clusters:
+                      - bootstrap.servers: %s
+                        listen: %s
+                        topology.description:
+                          group.streams.topology.description.class: %s
+                          plugin.config: {%s}
+                    """.formatted(testbed.direct(), listen, store, where));
         ProxyProcess proxy = ProxyProcess.withConfig(config, listen, place.resolve("topoxy.log"));
         return new Subject(name, proxy, RawClient.connect(listen), new ArrayList<>());
     }
 
     void round(int round) throws IOException {
         for (Subject subject : subjects) {
-            ProcessStats figures = new ProcessStats(subject.proxy.jvm().pid());
-            double before = figures.cpuSeconds();
+            CpuClock cpu = new CpuClock(subject.proxy.jvm().pid());
             for (int sent = 0; sent < BEATS; sent += BATCH) {
                 int first = sent % subject.members.size();
                 List<RawMember> batch = subject.members.subList(first, first + BATCH);
@@ -91,7 +90,7 @@ final class HeartbeatsMeasurement implements AutoCloseable {
                     }
                 }
             }
-            double micros = (figures.cpuSeconds() - before) / BEATS * MICROS_PER_SECOND;
+            double micros = cpu.seconds() / BEATS * MICROS_PER_SECOND;
             samples.add(new Sample(Workloads.HEARTBEATS, subject.name, round, BenchMetric.CPU_MICROS, micros));
         }
     }

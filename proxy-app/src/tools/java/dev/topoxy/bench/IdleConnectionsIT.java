@@ -60,11 +60,11 @@ class IdleConnectionsIT {
     void idle_tls_connections_use_little_memory_and_are_closed_gracefully() throws Exception {
         SelfSigned key = SelfSigned.make(directory, "key", "CN=idle", "ip:127.0.0.1");
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
-                clusters:
-                  - bootstrap.servers: %s
-                    listen: %s
-                    tls: {ssl.keystore.location: %s, ssl.keystore.password: %s}
-                """.formatted(
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+                tls: {ssl.keystore.location: %s, ssl.keystore.password: %s}
+            """.formatted(
                         brokers(), listen, key.keystore(), SelfSigned.PASSWORD));
         SSLContext trusting = HttpClientTls.context(Optional.of(key.pem()), Optional.empty());
         double rssBytesEach = measure("idle TLS", List.of("--config", config.toString()), Optional.of(trusting));
@@ -89,9 +89,9 @@ class IdleConnectionsIT {
             try (IdleConnections idle = IdleConnections.open(listen, CONNECTIONS, tls)) {
                 long bytesEach = (heapBytes(pid) + directBytes(pid) - bytesBefore) / CONNECTIONS;
                 rssGrowth = figures.rssMebibytes() - rssBefore;
-                double cpuBefore = figures.cpuSeconds();
+                CpuClock clock = figures.startCpuClock();
                 Thread.sleep(Duration.ofSeconds(MEASURED_SECONDS).toMillis());
-                double cpu = (figures.cpuSeconds() - cpuBefore) / MEASURED_SECONDS;
+                double cpu = clock.seconds() / MEASURED_SECONDS;
                 idle.checkAlive();
 
                 long begin = System.nanoTime();

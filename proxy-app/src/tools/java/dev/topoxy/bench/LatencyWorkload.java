@@ -61,7 +61,8 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
         }
     }
 
-    private static double quantile(long[] sorted, double share) {
+    /** Returns a quantile of nanoseconds in milliseconds. */
+    static double quantile(long[] sorted, double share) {
         return sorted[(int) Math.min(sorted.length - 1L, (long) Math.ceil(share * sorted.length) - 1)]
                 / NANOS_PER_MILLI;
     }

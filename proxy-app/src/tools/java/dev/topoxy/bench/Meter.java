@@ -8,12 +8,12 @@ import java.util.Optional;
 final class Meter {
 
     private final Optional<ProcessStats> process;
-    private final double cpuBefore;
+    private final Optional<CpuClock> cpu;
     private final long nanosBefore;
 
     private Meter(Optional<ProcessStats> process) {
         this.process = process;
-        this.cpuBefore = process.map(ProcessStats::cpuSeconds).orElse(0.0);
+        this.cpu = process.map(ProcessStats::startCpuClock);
         this.nanosBefore = System.nanoTime();
     }
 
@@ -30,8 +30,7 @@ final class Meter {
     Map<BenchMetric, Double> perGigabyte(double throughput, long bytes) {
         Map<BenchMetric, Double> figures = memory();
         figures.put(BenchMetric.MEGABYTES_PER_SECOND, throughput);
-        process.ifPresent(figure ->
-                figures.put(BenchMetric.CPU_SECONDS_PER_GB, (figure.cpuSeconds() - cpuBefore) / (bytes / 1e9)));
+        cpu.ifPresent(clock -> figures.put(BenchMetric.CPU_SECONDS_PER_GB, clock.seconds() / (bytes / 1e9)));
         return figures;
     }
 
@@ -39,8 +38,7 @@ final class Meter {
     Map<BenchMetric, Double> perTime() {
         Map<BenchMetric, Double> figures = memory();
         double seconds = (System.nanoTime() - nanosBefore) / 1e9;
-        process.ifPresent(
-                figure -> figures.put(BenchMetric.CPU_PERCENT, 100 * (figure.cpuSeconds() - cpuBefore) / seconds));
+        cpu.ifPresent(clock -> figures.put(BenchMetric.CPU_PERCENT, 100 * clock.seconds() / seconds));
         return figures;
     }
 

@@ -16,8 +16,9 @@ import java.util.Optional;
  * @param rounds number of counted rounds, which follow the warm-up
  * @param gigabytes payload per throughput run, in units of 10^9 bytes
  * @param workloads names of {@link Workloads}
+ * @param routes ends of the names of the routes to measure; an empty text selects all
  * @param rate requests per second of the latency workloads
- * @param seconds duration of a latency run
+ * @param seconds duration of a latency or streams run
  * @param jdks home directories of the JDKs whose start time is measured
  * @param proxies commands that start additional proxies, by name; see {@link CommandProxy}
  * @param baseline another distribution of Topoxy, which is then the only route besides the gateway
@@ -27,6 +28,7 @@ record Options(
         int rounds,
         double gigabytes,
         List<String> workloads,
+        List<String> routes,
         int rate,
         int seconds,
         List<Path> jdks,
@@ -39,8 +41,10 @@ record Options(
           --rounds N            number of rounds after the warm-up (default: 5)
           --gb X                payload of each throughput run in 10^9 bytes (default: 1)
           --workloads A,B,...   workloads to run (default: all): %s
+                                streams stands for all that start with streams-
+          --routes A,B,...      routes to measure, by the ends of their names (default: all), such as HAProxy,sidecar
           --rate N              requests per second of the latency workloads (default: 1000)
-          --seconds N           duration of each latency run (default: 20)
+          --seconds N           duration of each latency or streams run (default: 20)
           --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
           --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
                                 {listen}, {port}  address and port to listen on; the next 61 ports are also free
@@ -71,12 +75,13 @@ record Options(
                     proxies.put(parts[0], parts[1]);
                 }
                 case "--out" -> out = Path.of(value).toAbsolutePath();
-                case "--rounds", "--gb", "--workloads", "--rate", "--seconds", "--jdks", "--baseline" ->
+                case "--rounds", "--gb", "--workloads", "--routes", "--rate", "--seconds", "--jdks", "--baseline" ->
                     values.put(name, value);
                 default -> throw new IllegalArgumentException("Unknown option: " + name);
             }
         }
-        List<String> workloads = list(values.getOrDefault("--workloads", String.join(",", Workloads.names())));
+        List<String> workloads =
+                Workloads.expand(list(values.getOrDefault("--workloads", String.join(",", Workloads.names()))));
         workloads.stream()
                 .filter(name -> !Workloads.names().contains(name))
                 .findFirst()
@@ -87,6 +92,7 @@ record Options(
                 Integer.parseInt(values.getOrDefault("--rounds", "5")),
                 Double.parseDouble(values.getOrDefault("--gb", "1")),
                 workloads,
+                list(values.getOrDefault("--routes", "")),
                 Integer.parseInt(values.getOrDefault("--rate", "1000")),
                 Integer.parseInt(values.getOrDefault("--seconds", "20")),
                 list(values.getOrDefault("--jdks", System.getProperty("java.home"))).stream()
@@ -105,7 +111,8 @@ record Options(
     String run(LocalDate date) {
         return String.format(
                 Locale.ROOT,
-                "%s; %d rounds; %s GB per throughput run; latency at %d requests/s for %d s",
+                "%s; %d rounds; %s GB per throughput run; %d requests/s per latency run; %d s per latency or streams"
+                        + " run",
                 date,
                 rounds,
                 BigDecimal.valueOf(gigabytes).stripTrailingZeros().toPlainString(),

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -58,15 +57,14 @@ final class PerfTools {
      * Reads a topic from the beginning. Returns the throughput in 10^6 bytes per second, without the time for joining
      * the group.
      */
-    static double consume(Testbed testbed, BenchRoute route, String topic, long records) {
+    static double consume(Testbed testbed, BenchRoute route, String topic, String group, long records) {
         List<String> args = new ArrayList<>(List.of(
                 "--bootstrap-server",
                 route.bootstrap(),
                 "--topic",
                 topic,
-                // The tool would pick one of 100,000 groups, and read nothing if an earlier run has used it.
                 "--group",
-                "bench-" + UUID.randomUUID(),
+                group,
                 "--messages",
                 Long.toString(records),
                 "--timeout",

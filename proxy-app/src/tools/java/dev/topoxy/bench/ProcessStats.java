@@ -11,17 +11,10 @@ import java.util.regex.Pattern;
 /** Process statistics from {@code /proc} and {@code jcmd}. */
 record ProcessStats(long pid) {
 
-    /** The kernel constant {@code USER_HZ}, which is 100 on all platforms that Java supports. */
-    private static final double TICKS_PER_SECOND = 100;
-
     private static final Pattern USED = Pattern.compile("generation .*used (\\d+)K");
 
-    /** Returns the processor time since the start of the process, in user and kernel mode. */
-    double cpuSeconds() {
-        String stat = read("stat");
-        // Field 2 is the process name in parentheses, which may contain spaces. Fields 14 and 15 are utime and stime.
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+    CpuClock startCpuClock() {
+        return new CpuClock(pid);
     }
 
     double rssMebibytes() {

@@ -27,7 +27,8 @@ final class Routes {
         this.options = options;
         this.haproxy = haproxy;
         this.directory = directory;
-        boolean needsTls = Workloads.named(options.workloads()).stream().anyMatch(Workload::tls);
+        boolean needsTls = Workloads.named(options.workloads()).stream().anyMatch(Workload::tls)
+                || !Workloads.streams(options.workloads()).isEmpty();
         this.tls = needsTls ? Optional.of(new TlsRoutes(directory)) : Optional.empty();
         options.proxies().keySet().forEach(name -> proxyPorts.put(name, FreePorts.consecutive(CommandProxy.PORTS)));
     }
@@ -48,14 +49,30 @@ final class Routes {
 
     /** Runs an action with newly started proxies, so that no workload benefits from an earlier one. */
     void with(Workload workload, KafkaBroker broker, Consumer<List<BenchRoute>> action) {
+        if (workload.tls()) {
+            run(routes -> tls.orElseThrow().startTerminating(routes, broker, haproxy), action);
+        } else {
+            run(routes -> startPlaintext(routes, broker), action);
+        }
+    }
+
+    /** Runs an action with newly started proxies that use TLS on both sides. */
+    void withTlsOnBothSides(KafkaBroker broker, Consumer<List<BenchRoute>> action) {
+        run(routes -> tls.orElseThrow().startReencrypting(routes, broker, haproxy, options.baseline()), action);
+    }
+
+    private void run(Consumer<List<BenchRoute>> start, Consumer<List<BenchRoute>> action) {
         List<BenchRoute> routes = new ArrayList<>();
         try {
-            if (workload.tls()) {
-                tls.orElseThrow().startRoutes(routes, broker, haproxy);
-            } else {
-                startPlaintext(routes, broker);
+            start.accept(routes);
+            List<BenchRoute> selected = routes.stream()
+                    .filter(route -> options.routes().stream().anyMatch(route.name()::endsWith))
+                    .toList();
+            if (selected.isEmpty()) {
+                throw new IllegalArgumentException("--routes matches none of "
+                        + routes.stream().map(BenchRoute::name).toList());
             }
-            action.accept(routes);
+            action.accept(selected);
         } finally {
             routes.forEach(BenchRoute::close);
         }
@@ -68,8 +85,8 @@ final class Routes {
             return;
         }
         routes.add(new DirectRoute(broker.address()));
-        haproxy.ifPresent(program -> routes.add(
-                HaProxy.start(program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), directory)));
+        haproxy.ifPresent(program -> routes.add(HaProxy.start(
+                program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), false, directory)));
         for (String profile : TopoxyRoute.PROFILES) {
             routes.add(TopoxyRoute.start(profile, broker.address(), directory));
         }

@@ -84,9 +84,9 @@ final class TelemetryMeasurement implements AutoCloseable {
 
     void round(int round) throws IOException {
         Duration interval = TelemetrySettings.DEFAULT_INTERVAL;
-        double before = process.cpuSeconds();
+        CpuClock cpu = process.startCpuClock();
         report(interval);
-        double seconds = process.cpuSeconds() - before;
+        double seconds = cpu.seconds();
         add(round, BenchMetric.CPU_PERCENT, seconds / interval.toSeconds() * 100);
         add(round, BenchMetric.CPU_MICROS, seconds / MEMBERS * 1e6);
     }

@@ -16,17 +16,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Routes that use TLS between the client and the first hop: a direct connection, and proxies with a plaintext
- * connection to the broker.
- */
+/** Routes that use TLS between the client and the first hop, with or without TLS from a proxy to the broker. */
 final class TlsRoutes {
 
     private static final String DIRECT_LISTENER = "TLS";
     private static final String HAPROXY_LISTENER = "HAPROXYTLS";
+    private static final String REENCRYPTED_LISTENER = "REENCRYPTED";
     private static final String KEY = "bench";
 
     private final int haproxyPort = FreePorts.one();
+    private final int reencryptingPort = FreePorts.one();
     private final Path directory;
     private final SelfSigned key;
 
@@ -37,46 +36,123 @@ final class TlsRoutes {
 
     /** Adds the listeners that these routes need. */
     ClusterSpec addTo(ClusterSpec spec) {
-        ClusterSpec extended =
-                spec.withListener(DIRECT_LISTENER).withAdvertisedListener(HAPROXY_LISTENER, "127.0.0.1:" + haproxyPort);
+        ClusterSpec extended = spec.withListener(DIRECT_LISTENER)
+                .withAdvertisedListener(HAPROXY_LISTENER, "127.0.0.1:" + haproxyPort)
+                .withAdvertisedListener(REENCRYPTED_LISTENER, "127.0.0.1:" + reencryptingPort);
         Map<String, String> protocols = new LinkedHashMap<>();
         for (String plain : List.of(KafkaBroker.CONTROLLER, KafkaBroker.INTERNAL, KafkaBroker.CLIENT)) {
             protocols.put(plain, "PLAINTEXT");
         }
         extended.advertisedListeners().keySet().forEach(name -> protocols.put(name, "PLAINTEXT"));
-        protocols.put(DIRECT_LISTENER, "SSL");
+        for (String listener : List.of(DIRECT_LISTENER, REENCRYPTED_LISTENER)) {
+            protocols.put(listener, "SSL");
+            String prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.keystore.";
+            extended = extended.withProperty(prefix + "location", key.keystore().toString())
+                    .withProperty(prefix + "type", "PKCS12")
+                    .withProperty(prefix + "password", SelfSigned.PASSWORD);
+        }
         List<String> pairs = new ArrayList<>();
         protocols.forEach((listener, protocol) -> pairs.add(listener + ":" + protocol));
-        String prefix = "listener.name." + DIRECT_LISTENER.toLowerCase(Locale.ROOT) + ".ssl.keystore.";
-        return extended.withProperty("listener.security.protocol.map", String.join(",", pairs))
-                .withProperty(prefix + "location", key.keystore().toString())
-                .withProperty(prefix + "type", "PKCS12")
-                .withProperty(prefix + "password", SelfSigned.PASSWORD);
+        return extended.withProperty("listener.security.protocol.map", String.join(",", pairs));
     }
 
-    /** Starts the proxies, and adds each route when it is ready. */
-    void startRoutes(List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy) {
+    /** Starts proxies with a plaintext connection to the broker, and adds each route when it is ready. */
+    void startTerminating(List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy) {
         routes.add(secured(new DirectRoute(broker.address(DIRECT_LISTENER))));
         haproxy.ifPresent(program -> routes.add(secured(HaProxy.start(
-                program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.of(key.pem()), directory))));
+                program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.of(key.pem()), false, directory))));
         routes.add(secured(topoxy(broker.address())));
+    }
+
+    /**
+     * Starts proxies with TLS to the broker, and adds each route when it is ready.
+     *
+     * @param baseline see {@link Options#baseline}
+     */
+    void startReencrypting(
+            List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy, Optional<Path> baseline) {
+        String address = broker.address(DIRECT_LISTENER);
+        if (baseline.isPresent()) {
+            routes.add(secured(withAllFeatures(TopoxyRoute.DEFAULT_PROFILE, address)));
+            routes.add(secured(baseline(baseline.get(), address)));
+            return;
+        }
+        routes.add(secured(new DirectRoute(address)));
+        haproxy.ifPresent(program -> routes.add(secured(HaProxy.start(
+                program,
+                reencryptingPort,
+                broker.address(REENCRYPTED_LISTENER),
+                Optional.of(key.pem()),
+                true,
+                directory))));
+        TopoxyRoute.PROFILES.forEach(profile -> routes.add(secured(withAllFeatures(profile, address))));
+    }
+
+    private BenchRoute withAllFeatures(String profile, String broker) {
+        String name = "topoxy-streams-" + profile;
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path config = allFeatures(name, profile, listen, broker);
+        List<String> args = List.of("--profile", profile, "--config", config.toString());
+        return new TopoxyRoute(profile, ProxyProcess.start(args, Map.of(), listen, directory.resolve(name + ".log")));
+    }
+
+    private BenchRoute baseline(Path distribution, String broker) {
+        int port = FreePorts.consecutive(CommandProxy.PORTS);
+        Path config = allFeatures("baseline", TopoxyRoute.DEFAULT_PROFILE, "127.0.0.1:" + port, broker);
+        String command = "'" + distribution.resolve("bin/topoxy") + "' --config '" + config + "'";
+        return CommandProxy.start(
+                CommandProxy.BASELINE, command, port, broker, broker, directory.resolve("baseline.log"));
+    }
+
+    /**
+     * Writes a configuration that turns on what the defaults leave off, except for exports to other servers. Discovery is
+     * not meant for sidecars.
+     */
+    private Path allFeatures(String name, String profile, String listen, String broker) {
+        return write(name, """
+            admin:
+              listen: 127.0.0.1:%d
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+                discover: %s
+                topology.changes: allow-safe
+                tls:
+                  ssl.keystore.location: %s
+                  ssl.keystore.password: %s
+                upstream:
+                  tls:
+                    ssl.truststore.location: %s
+                    ssl.truststore.password: %s
+            """.formatted(
+                        FreePorts.one(),
+                        broker,
+                        listen,
+                        profile.equals(TopoxyRoute.DEFAULT_PROFILE),
+                        key.keystore(),
+                        SelfSigned.PASSWORD,
+                        key.truststore(),
+                        SelfSigned.PASSWORD));
     }
 
     private BenchRoute topoxy(String broker) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        Path config = write("topoxy-tls", """
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+                tls:
+                  ssl.keystore.location: %s
+                  ssl.keystore.password: %s
+            """.formatted(broker, listen, key.keystore(), SelfSigned.PASSWORD));
+        return new TopoxyRoute(
+                TopoxyRoute.DEFAULT_PROFILE,
+                ProxyProcess.withConfig(config, listen, directory.resolve("topoxy-tls.log")));
+    }
+
+    private Path write(String name, String yaml) {
         try {
-            Path config = Files.writeString(directory.resolve("topoxy-tls.yaml"), """
-                    clusters:
-                      - bootstrap.servers: %s
-                        listen: %s
-                        tls:
-                          ssl.keystore.location: %s
-                          ssl.keystore.password: %s
-                    """.formatted(
-                            broker, listen, key.keystore(), SelfSigned.PASSWORD));
-            return new TopoxyRoute(
-                    TopoxyRoute.DEFAULT_PROFILE,
-                    ProxyProcess.withConfig(config, listen, directory.resolve("topoxy-tls.log")));
+            return Files.writeString(directory.resolve(name + ".yaml"), yaml);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,6 +1,8 @@
 package dev.topoxy.bench;
 
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** All workloads by name. */
@@ -30,6 +32,9 @@ final class Workloads {
     /** Measures a sidecar in a small and in a large fleet, and a viewer; see {@link FleetMeasurement}. */
     static final String FLEET = "fleet";
 
+    /** Stands for all of {@link #STREAMS_WORKLOADS}. */
+    static final String STREAMS = "streams";
+
     private static final int KIB = 1024;
     private static final int PARTITIONS = 4;
     private static final int MANY = 500;
@@ -53,16 +58,40 @@ final class Workloads {
             new LatencyWorkload("latency-produce-1k", RequestKind.PRODUCE_1K, 4),
             new LatencyWorkload("latency-produce-1k-100-connections", RequestKind.PRODUCE_1K, 100));
 
+    /** In the order of their runs. The backlog is last, so that it does not affect the memory of the others. */
+    private static final List<StreamsWorkload> STREAMS_WORKLOADS = List.of(
+            new StreamsWorkload("streams-20k", false, OptionalInt.of(StreamsWorkload.HIGH_RATE)),
+            new StreamsWorkload("streams-1k", false, OptionalInt.of(StreamsWorkload.LOW_RATE)),
+            new StreamsWorkload("streams-throughput", false, OptionalInt.empty()),
+            new StreamsWorkload("streams-20k-eos", true, OptionalInt.of(StreamsWorkload.HIGH_RATE)),
+            new StreamsWorkload("streams-1k-eos", true, OptionalInt.of(StreamsWorkload.LOW_RATE)));
+
     private Workloads() {}
 
     static List<String> names() {
-        return Stream.concat(
+        return Stream.of(
+                        STREAMS_WORKLOADS.stream().map(StreamsWorkload::name),
                         ALL.stream().map(Workload::name),
                         Stream.of(START, STORES, HEARTBEATS, REBALANCE, TELEMETRY, PAGE, DIAGNOSIS, FLEET))
+                .flatMap(Function.identity())
                 .toList();
     }
 
     static List<Workload> named(List<String> names) {
         return ALL.stream().filter(each -> names.contains(each.name())).toList();
+    }
+
+    static List<StreamsWorkload> streams(List<String> names) {
+        return STREAMS_WORKLOADS.stream()
+                .filter(each -> names.contains(each.name()))
+                .toList();
+    }
+
+    /** Replaces {@link #STREAMS} by the names that it stands for. */
+    static List<String> expand(List<String> names) {
+        return names.stream()
+                .flatMap(name ->
+                        name.equals(STREAMS) ? STREAMS_WORKLOADS.stream().map(StreamsWorkload::name) : Stream.of(name))
+                .toList();
     }
 }
