@@ -150,7 +150,8 @@ final class ErrorDiagnosis {
     private Optional<Problem> transactionTimeout() {
         List<Transactions.Abort> series = new ArrayList<>();
         for (Transactions.Abort abort : errors.transactions().aborts()) {
-            if (abort.timedOut() && !application.waitedForSilentMember(abort.instance(), abort.time())) {
+            if (abort.timedOut()
+                    && !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time())) {
                 if (!series.isEmpty()
                         && abort.time()
                                 .isAfter(series.get(series.size() - 1).time().plus(TIMEOUT_SERIES))) {

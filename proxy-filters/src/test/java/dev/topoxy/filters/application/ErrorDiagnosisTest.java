@@ -309,6 +309,22 @@ class ErrorDiagnosisTest {
                 Optional.empty(),
                 Optional.empty());
         assertQuiet();
+
+        // The list of members names an instance by its address, and its errors name it by its client id.
+        membership = new Membership(
+                List.of(),
+                List.of(new Rebalance(
+                        2,
+                        scene.instant(),
+                        Rebalance.Cause.TIMED_OUT,
+                        List.of("m1"),
+                        List.of(TrafficScene.HOST),
+                        List.of(stopped))),
+                OptionalInt.empty(),
+                Optional.of(Protocol.CLASSIC),
+                Optional.empty(),
+                Optional.empty());
+        assertProblem("1 transaction timed out");
     }
 
     @Test
