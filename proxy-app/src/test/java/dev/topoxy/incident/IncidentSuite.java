@@ -61,6 +61,7 @@ public final class IncidentSuite {
         List<Incident> incidents = Stream.of(
                         QuietSituations.ALL,
                         LoopIncidents.ALL,
+                        OldClientIncidents.ALL,
                         OffsetIncidents.ALL,
                         BrokerIncidents.ALL,
                         SettingIncidents.ALL)
