@@ -174,24 +174,23 @@ class ApplicationsIT {
             assertThat(timedOut.path("text").asText()).startsWith("victim disappeared.");
             assertTimes(times(timedOut, "from"), tasksOfVictim, closing, dead.plus(IN_FLIGHT));
             assertTimes(times(timedOut, "to"), tasksOfVictim, stillMember, Instant.now());
+            Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .until(() -> shown.details()
+                            .path("problems")
+                            .findValuesAsText("kind")
+                            .equals(List.of("member_removed")));
             awaitSameAsBroker(kafka, 1);
 
             stays.produce(100);
-            Awaitility.await()
-                    .atMost(AWAIT_TIMEOUT)
-                    .until(() -> shown.details().has("lag")
-                            && shown.details()
-                                    .path("problems")
-                                    .findValuesAsText("kind")
-                                    .equals(List.of("member_removed")));
+            Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> shown.details().has("lag"));
             JsonNode top = MAPPER.readTree(Command.named("top")
                     .orElseThrow()
                     .run(List.of("--once", "--format", "json", "--admin", "http://" + shown.admin()), Map.of()));
             JsonNode application = top.at("/applications/0");
             assertThat(application.path("application").asText()).isEqualTo(APPLICATION);
             assertThat(application.at("/tasks/total").asInt()).isEqualTo(8);
-            assertThat(application.path("problems")).hasSize(1);
-            assertThat(application.at("/problems/0/kind").asText()).isEqualTo("member_removed");
+            assertThat(application.path("problems").findValuesAsText("kind")).isSubsetOf("member_removed");
 
             Awaitility.await()
                     .atMost(AWAIT_TIMEOUT)

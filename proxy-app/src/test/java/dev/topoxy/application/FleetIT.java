@@ -71,18 +71,18 @@ class FleetIT {
     private ProxyProcess proxy(KafkaCluster cluster, int admin, Map<String, String> store) throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve(admin + ".yaml"), """
-                admin:
-                  listen: 127.0.0.1:%d
-                clusters:
-                  - name: main
-                    bootstrap.servers: %s
-                    listen: %s
-                    topology.description:
-                      group.streams.topology.description.class: kafka
-                      plugin.config: %s
-                    telemetry:
-                      interval.ms: 2000
-                """.formatted(
+            admin:
+              listen: 127.0.0.1:%d
+            clusters:
+              - name: main
+                bootstrap.servers: %s
+                listen: %s
+                topology.description:
+                  group.streams.topology.description.class: kafka
+                  plugin.config: %s
+                telemetry:
+                  interval.ms: 2000
+            """.formatted(
                 admin, cluster.bootstrap(KafkaBroker.INTERNAL), listen, new ObjectMapper().writeValueAsString(store)));
         return ProxyProcess.withConfig(config, listen, directory.resolve(admin + ".log"));
     }
@@ -146,11 +146,11 @@ class FleetIT {
             });
 
             two.kill9();
-            awaitSameAsBroker(kafka, List.of(first), 1);
             await(
                     "problem",
                     () -> assertThat(first.details().path("problems").toString())
                             .contains("member_removed", "cut disappeared"));
+            awaitSameAsBroker(kafka, List.of(first), 1);
             two.restart();
             awaitSameAsBroker(kafka, List.of(first, second), 2);
             assertThat(stays.failure()).isEmpty();

@@ -101,5 +101,6 @@ final class OffsetIncidents {
         scene.restart();
         scene.feed(4);
         scene.watch.expect("records_lost", scene.input, "126");
+        scene.expectRecovery();
     }
 }

@@ -141,5 +141,7 @@ final class QuietSituations {
         scene.stop();
         scene.watch.expectQuiet(A_WHILE);
         scene.watch.await(details -> assertThat(details.path("lag").asLong(-1)).isZero());
+        scene.watch.await(
+                details -> assertThat(details.path("stopped").asBoolean()).isTrue());
     }
 }

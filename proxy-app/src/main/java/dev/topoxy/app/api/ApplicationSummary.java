@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record ApplicationSummary(
         String application,
         String status,
+        @JsonInclude(Include.NON_DEFAULT) boolean stopped,
         @Nullable String kind,
         @Nullable String protocol,
         List<Finding> problems,
@@ -39,6 +40,11 @@ public record ApplicationSummary(
         @Nullable String noMetrics,
         @Nullable Version version,
         @Nullable List<@Nullable Long> lagHistory) {
+
+    /** Returns the status for people. That of a stopped application without a problem is "unknown" for programs. */
+    public String statusText() {
+        return stopped && status.equals("unknown") ? "stopped" : status;
+    }
 
     /** The number of active tasks. */
     public record TaskCount(long running, int total) {}
@@ -113,6 +119,7 @@ public record ApplicationSummary(
         return new ApplicationSummary(
                 application.name(),
                 Records.word(cluster.status(application)),
+                cluster.isStopped(application),
                 application.membership().kind().map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),
                 Finding.all(cluster.problems(application.name())),

@@ -53,7 +53,7 @@ final class Explanation {
         text.lines.add("Application %s in cluster %s, %s %s UTC"
                 .formatted(timeline.application(), cluster, DAY.format(timeline.to()), CLOCK.format(timeline.to())));
         text.lines.add("Status: "
-                + details.map(known -> known.summary().status()).orElse("unknown, no client uses the proxy"));
+                + details.map(known -> known.summary().statusText()).orElse("unknown, no client uses the proxy"));
         details.ifPresent(known -> {
             known.shortages().forEach(shortage -> text.paragraph("", shortage));
             text.problems(known.summary().problems());

@@ -107,6 +107,9 @@ final class TopScreen {
     /** Returns why numbers are missing, or an empty text. */
     private static String note(ApplicationSummary application) {
         ApplicationSummary.UnknownLag unknown = application.lagUnknown();
+        if (application.stopped()) {
+            return "Stopped";
+        }
         if (unknown == null) {
             return application.lag() == null ? Objects.toString(application.noMetrics(), "") : "";
         }
@@ -123,7 +126,7 @@ final class TopScreen {
         ApplicationSummary application = details.summary();
         Long lagMs = application.lagMs();
         List<String> lines = new ArrayList<>();
-        lines.add(application.application() + ": " + application.status());
+        lines.add(application.application() + ": " + application.statusText());
         lines.add("in " + count(application, "recordsInPerSecond", application.recordsInPerSecond()) + "/s, out "
                 + count(application, "recordsOutPerSecond", application.recordsOutPerSecond()) + "/s, behind "
                 + lag(application) + (lagMs == null ? "" : " (" + lagMs / 1_000 + " s)") + ", tasks "

@@ -1,7 +1,6 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.Problem;
 import dev.topoxy.filters.application.Problem.Kind;
 import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.PartitionOffsets;
@@ -141,8 +140,7 @@ public final class PrometheusExport {
         }
 
         private static Map<String, Double> problems(Applications cluster, String group) {
-            List<Kind> kinds =
-                    cluster.problems(group).stream().map(Problem::kind).toList();
+            List<Kind> kinds = cluster.exportedProblems(group);
             Map<String, Double> values = new TreeMap<>();
             for (Kind kind : kinds) {
                 Kind leading = kinds.get(0);

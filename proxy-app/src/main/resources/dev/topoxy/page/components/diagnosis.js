@@ -56,9 +56,12 @@ function Others({title, problems, app, now}) {
     </div>`;
 }
 
-function withoutProblem({status, instances, lag}) {
+function withoutProblem({status, stopped, instances, lag}) {
   if (status === 'healthy') {
     return ['Healthy', lag === 0 ? 'No records wait.' : 'Records are being processed.'];
+  }
+  if (stopped) {
+    return ['Stopped', 'No instance is running.' + (lag === 0 ? ' No records wait.' : '')];
   }
   if (instances.seen === 0) {
     return ['Not running', 'No instance uses this proxy.' + (lag === 0 ? ' No records wait.' : '')];

@@ -174,7 +174,8 @@ function Row({cluster, app, cause, now}) {
       <th scope="row">
         <a href=${href({cluster, application: app.application})}><${Mark} state=${app.status} />
           <${Name} of=${app.application} />${app.kind === 'consumer' && html`<small>consumer</small>`}${
-            app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}</a>
+            app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}${
+            app.stopped && html`<small>stopped</small>`}</a>
       </th>
       <td class="trend"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />

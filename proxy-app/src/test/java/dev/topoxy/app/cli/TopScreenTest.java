@@ -51,6 +51,14 @@ class TopScreenTest {
     }
 
     @Test
+    void a_stopped_application_is_called_so() throws Exception {
+        ApplicationDetails job = json(ApplicationDetails.class, """
+            {'application':'job','status':'unknown','stopped':true,'lag':0,'problems':[],'members':[],'rebalances':[]}
+            """);
+        assertThat(TopScreen.details(job, 80)).startsWith("job: stopped");
+    }
+
+    @Test
     void details_wrap_long_texts() throws Exception {
         ApplicationDetails shop = json(ApplicationDetails.class, """
             {'application':'shop','status':'warning','recordsInPerSecond':12.0,'lag':5,'tasks':{'running':1,'total':2},

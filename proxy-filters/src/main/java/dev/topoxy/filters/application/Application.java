@@ -101,6 +101,8 @@ public record Application(
     /**
      * Returns whether an instance was waiting at some time for another one that had fallen silent. With the classic protocol,
      * nobody can commit until that session is over, so each rolling restart lets transactions time out.
+     *
+     * @param instance its name in the list of members
      */
     boolean waitedForSilentMember(String instance, Instant at) {
         Instant silentBefore = at.minus(MISSED_HEARTBEATS);
@@ -118,10 +120,15 @@ public record Application(
 
     /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
     boolean isWorking() {
-        return (hasLiveMembers() || membership.equals(Membership.NONE))
+        return (hasLiveMembers() || (membership.equals(Membership.NONE) && !isStopped()))
                 // A client that reads the same records again and again reports a rate, too.
                 && (offsets.isKeepingUp(time)
                         || (offsets.lag().isEmpty() && consumedPerSecond().orElse(0) > 0));
+    }
+
+    /** Returns whether there is evidence that no instance has run for about a minute. */
+    public boolean isStopped() {
+        return discovered.map(DiscoveryDiagnosis::isStopped).orElseGet(() -> StopDiagnosis.isStopped(this));
     }
 
     /** Returns whether Kafka Streams created the topic for this application. */

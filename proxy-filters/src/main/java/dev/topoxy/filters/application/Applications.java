@@ -198,6 +198,7 @@ public final class Applications {
         names.addAll(offsets.groupIds());
         names.addAll(discovered().ids());
         names.addAll(problems.applications());
+        offsets.recall(groups, names);
         Lineage lineage = new Lineage(groups, metrics, names);
         // Without current summaries, the applications of other proxies would seem to have stopped.
         names.removeIf(name -> fleet.mayBeOutdated(name) && !fleet.hasClientsHere(name));
@@ -224,7 +225,7 @@ public final class Applications {
 
     private void diagnose(Application application, Lineage lineage) {
         String name = application.name();
-        List<Problem> found = Diagnosis.of(application, groupsShare.shortage().isEmpty() && !fleet.mayBeOutdated(name));
+        List<Problem> found = Diagnosis.of(application, knowsMembers(name));
         problems.update(application, found, lineage);
         timelines.record(application, problems.reported(name), groups);
         if (application.reported().isPresent()) {
@@ -290,12 +291,26 @@ public final class Applications {
         return status(application.name());
     }
 
+    /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */
+    public boolean isStopped(Application application) {
+        return knowsMembers(application.name()) && application.isStopped();
+    }
+
+    private boolean knowsMembers(String name) {
+        return groupsShare.shortage().isEmpty() && !fleet.mayBeOutdated(name);
+    }
+
     /** Returns the problems of an application, the leading one first. */
     public List<Problem> problems(String name) {
         return problems.reported(name).stream()
                 .filter(problem -> groups.shows(name))
                 .map(problem -> groups.isRestricted() ? problem.restrictedTo(groups::shows) : problem)
                 .toList();
+    }
+
+    /** Returns the kinds of {@link #problems}, and those that metrics show for longer so that alerts can fire. */
+    public List<Kind> exportedProblems(String name) {
+        return groups.shows(name) ? problems.exported(name) : List.of();
     }
 
     /** Returns an application, if it is known. Does not block. */

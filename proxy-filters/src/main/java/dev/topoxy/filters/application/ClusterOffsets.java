@@ -2,10 +2,12 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.fleet.Shared;
 import dev.topoxy.filters.fleet.Shared.Snapshot;
+import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.OffsetTracker;
 import dev.topoxy.filters.offset.PartitionOffsets;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,14 @@ public final class ClusterOffsets {
     /** Time within which a running group has given the partitions of a lost instance to others. */
     private static final Duration TAKEOVER = Duration.ofMinutes(2);
 
+    /** Time after the start within which running groups have connected, and other proxies have named their groups. */
+    private static final Duration RECALL_AFTER = Duration.ofMinutes(1);
+
+    /** The default of {@code offsets.retention.minutes}. */
+    private static final Duration RECALLED_FOR = Duration.ofDays(7);
+
+    private static final int MAX_RECALLED = 500;
+
     private final OffsetTracker tracker;
     private final Runnable ticker;
     private final Fleet fleet;
@@ -39,6 +50,8 @@ public final class ClusterOffsets {
     private final BoundedMap<String, LagHistory> histories;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
+    private final long startNanos;
+    private boolean hasRecalled;
 
     /**
      * Combines a tracker with those of other proxies.
@@ -62,6 +75,7 @@ public final class ClusterOffsets {
         this.histories = new BoundedMap<>(share, Duration.ofHours(1), nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
+        this.startNanos = nanoTime.getAsLong();
     }
 
     /** Returns the groups that this proxy follows. */
@@ -119,6 +133,32 @@ public final class ClusterOffsets {
     /** Lets time pass. Called before each diagnosis. */
     void tick() {
         ticker.run();
+    }
+
+    /**
+     * Looks once for the stored groups that had stopped before this proxy started. A sidecar leaves that to others.
+     *
+     * @param known the groups that this proxy or another one already follows
+     */
+    void recall(GroupCatalog groups, Set<String> known) {
+        Duration uptime = Duration.ofNanos(nanoTime.getAsLong() - startNanos);
+        if (hasRecalled
+                || mode == Mode.SIDECAR
+                || uptime.compareTo(RECALL_AFTER) < 0
+                || !groups.isLoaded()
+                || fleet.watchAll().isPresent()) {
+            return;
+        }
+        hasRecalled = true;
+        Instant start = clock.instant().minus(uptime);
+        tracker.recall(groups.allIds().stream()
+                .filter(id -> !known.contains(id) && !GroupRegistry.isSingleUse(id))
+                .flatMap(id -> groups.summary(id).stream())
+                .filter(each ->
+                        each.lastSeen().isBefore(start) && each.lastSeen().isAfter(start.minus(RECALLED_FOR)))
+                .sorted(Comparator.comparing(GroupSummary::lastSeen).reversed())
+                .limit(MAX_RECALLED)
+                .collect(Collectors.toMap(GroupSummary::groupId, GroupSummary::lastSeen)));
     }
 
     /** Settles which partitions of a group this proxy follows. */

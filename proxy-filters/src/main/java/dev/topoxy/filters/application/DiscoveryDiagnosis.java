@@ -31,12 +31,19 @@ final class DiscoveryDiagnosis {
                 .toList();
     }
 
+    /** Returns whether a group has had no members for longer than a restart takes. */
+    static boolean isStopped(DiscoveredGroup group) {
+        return group.emptySince()
+                .filter(since -> !since.plus(RESTART).isAfter(group.time()))
+                .isPresent();
+    }
+
     private static Optional<Problem> stopped(Application application, DiscoveredGroup group, Instant since) {
         List<Backlog> backlogs = application.offsets().partitions().stream()
                 .flatMap(partition -> partition.backlog().stream())
                 .toList();
         // A single offset may be the marker of a transaction.
-        if (since.plus(RESTART).isAfter(group.time())
+        if (!isStopped(group)
                 || backlogs.stream().noneMatch(backlog -> backlog.records() > 1)
                 || GroupRegistry.isSingleUse(application.name())) {
             return Optional.empty();

@@ -36,8 +36,11 @@ final class LagDiagnosis {
     /** A wait that is a problem even if it does not grow, unless the progress exceeds the input by {@link #FASTER}. */
     private static final Duration LONG_WAIT = Duration.ofMinutes(5);
 
-    /** A loss has no recovery. It is reported for long enough to be seen, and to fire an alert. */
-    private static final Duration LOSS_SHOWN = Duration.ofMinutes(5);
+    /** Time for which a loss is reported at least, so that each proxy and reader can notice it. */
+    private static final Duration LOSS_NOTICED = Duration.ofSeconds(20);
+
+    /** Time for which it is reported while more can be lost. By default, brokers delete records every five minutes. */
+    static final Duration LOSS_SHOWN = Duration.ofSeconds(330);
 
     /** Part of the lag that counts as nearly all. */
     private static final double NEARLY_ALL = 0.8;
@@ -82,6 +85,19 @@ final class LagDiagnosis {
     }
 
     private void addLoss(String topic, List<PartitionOffsets> partitions) {
+        Instant noticed = partitions.stream()
+                .flatMap(each -> each.loss().stream())
+                .map(Loss::noticedAt)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        boolean hasCaughtUp = application.isWorking()
+                && partitions.stream()
+                        .allMatch(each -> each.backlog()
+                                .filter(backlog -> backlog.overdue() == 0)
+                                .isPresent());
+        if (hasCaughtUp && !noticed.plus(LOSS_NOTICED).isAfter(application.time())) {
+            return;
+        }
         long records = partitions.stream()
                 .flatMap(each -> each.loss().stream())
                 .mapToLong(loss -> loss.to() - loss.from())
@@ -97,7 +113,7 @@ final class LagDiagnosis {
                         "Partition " + first.partition() + " lost the offsets " + loss.from() + " to " + (loss.to() - 1)
                                 + others(partitions) + ". Retention or a tool has removed them. Produce them again if"
                                 + " you need them, and make retention.ms longer than the application is ever behind.",
-                        loss.noticedAt()),
+                        noticed),
                 first,
                 loss.from()));
     }

@@ -14,12 +14,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
 final class MembershipDiagnosis {
 
-    /** Time for which the removal of a member is reported. Other proxies remember it for longer. */
+    /** Time for which a removal is reported after its tasks run again, so that each proxy and reader can notice it. */
+    private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(20);
+
+    /** The same if no proxy has seen them run again. Other proxies remember a removal for longer. */
     private static final Duration REMOVAL_SHOWN = Duration.ofMinutes(30);
 
     private final Application application;
@@ -102,7 +106,12 @@ final class MembershipDiagnosis {
     }
 
     private void report(Rebalance removal) {
-        if (removal.time().plus(REMOVAL_SHOWN).isBefore(application.time())) {
+        boolean over = removal.interruptions().stream()
+                .allMatch(interruption -> interruption.to().isPresent());
+        Instant lastChange = removal.interruptions().stream()
+                .flatMap(interruption -> interruption.to().stream())
+                .reduce(removal.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        if (!lastChange.plus(over ? AFTER_TAKEOVER : REMOVAL_SHOWN).isAfter(application.time())) {
             return;
         }
         int tasks = removal.tasksMoved();
@@ -110,8 +119,6 @@ final class MembershipDiagnosis {
                 .map(interruption ->
                         Duration.between(interruption.from(), interruption.to().orElse(application.time())))
                 .max(Comparator.naturalOrder());
-        boolean over = removal.interruptions().stream()
-                .allMatch(interruption -> interruption.to().isPresent());
         String effect = longest.map(time -> over
                         ? " Its " + HumanReadable.plural(tasks, "task") + " did not run for "
                                 + HumanReadable.duration(time) + " until other members took over."

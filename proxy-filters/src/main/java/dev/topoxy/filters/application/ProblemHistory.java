@@ -1,27 +1,32 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.application.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
  *
+ * @param losses losses of records that have ended in the last minutes
  * @param time time of the last diagnosis
  */
-record ProblemHistory(List<Entry> entries, Instant time) {
+record ProblemHistory(List<Entry> entries, List<Entry> losses, Instant time) {
 
-    static final ProblemHistory NONE = new ProblemHistory(List.of(), Instant.EPOCH);
+    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Instant.EPOCH);
 
     /** Time for which a problem must be gone before it is no longer reported, so that it does not flap. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     ProblemHistory {
         entries = List.copyOf(entries);
+        losses = List.copyOf(losses);
     }
 
     /**
@@ -47,8 +52,14 @@ record ProblemHistory(List<Entry> entries, Instant time) {
     /** Returns the history after another diagnosis. */
     ProblemHistory after(List<Problem> found, Instant now) {
         List<Entry> next = new ArrayList<>();
+        List<Entry> ended = new ArrayList<>(losses);
         for (Problem problem : found) {
-            next.add(find(problem).map(entry -> entry.again(problem, now)).orElse(new Entry(problem, now, now)));
+            // A loss does not start again just because the application stops or falls behind afterwards.
+            if (losses.stream()
+                    .noneMatch(loss ->
+                            loss.problem.isSameAs(problem) && !problem.since().isAfter(loss.last))) {
+                next.add(find(problem).map(entry -> entry.again(problem, now)).orElse(new Entry(problem, now, now)));
+            }
         }
         for (Entry entry : entries) {
             boolean gone = found.stream().noneMatch(entry.problem::isSameAs);
@@ -56,9 +67,26 @@ record ProblemHistory(List<Entry> entries, Instant time) {
                     && entry.hasLasted()
                     && Duration.between(entry.last, now).abs().compareTo(GRACE) < 0) {
                 next.add(entry);
+            } else if (gone && entry.problem.kind() == Kind.RECORDS_LOST) {
+                ended.add(entry);
             }
         }
-        return new ProblemHistory(next, now);
+        ended.removeIf(loss -> Duration.between(loss.last, now).abs().compareTo(LagDiagnosis.LOSS_SHOWN) > 0);
+        return new ProblemHistory(next, ended, now);
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty() && losses.isEmpty();
+    }
+
+    /** Returns the kinds of the reported problems, and of a recent loss. That may be over between two scrapes. */
+    List<Kind> exported() {
+        List<Kind> kinds = reported().stream().map(Problem::kind).collect(Collectors.toCollection(ArrayList::new));
+        if (!losses.isEmpty() && !kinds.contains(Kind.RECORDS_LOST)) {
+            kinds.add(Kind.RECORDS_LOST);
+            Collections.sort(kinds);
+        }
+        return kinds;
     }
 
     /** Returns the entry of a problem that was found before. */

@@ -22,12 +22,14 @@ final class ProblemTracker {
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
 
     private final BoundedMap<String, ProblemHistory> histories;
+    private final DropRhythm drops;
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
     private volatile Set<String> working = Set.of();
     private Instant interruptedAt = Instant.EPOCH;
 
     ProblemTracker(String cluster, HeapShare share) {
         histories = new BoundedMap<>(share, EXPIRY, System::nanoTime);
+        drops = new DropRhythm(share);
         subscribe(new ProblemLog(cluster));
     }
 
@@ -47,7 +49,11 @@ final class ProblemTracker {
         boolean catchingUp = application.time().isBefore(interruptedAt.plus(CATCH_UP));
         ProblemHistory after = before.after(
                 found.stream()
-                        .filter(problem -> !catchingUp || before.find(problem).isPresent())
+                        .filter(problem -> problem.kind() != Kind.RECORDS_DROPPED || !drops.haveEnded(application))
+                        // A loss is no illusion of the pause, and may be over before the others are reported again.
+                        .filter(problem -> !catchingUp
+                                || problem.kind() == Kind.RECORDS_LOST
+                                || before.find(problem).isPresent())
                         .map(problem -> problem.kind().delaysOthers()
                                 ? problem.affecting(before.find(problem)
                                         .map(entry -> entry.problem().affects())
@@ -55,7 +61,7 @@ final class ProblemTracker {
                                 : problem)
                         .toList(),
                 application.time());
-        if (after.entries().isEmpty()) {
+        if (after.isEmpty()) {
             histories.remove(name);
         } else {
             histories.put(name, after);
@@ -72,7 +78,11 @@ final class ProblemTracker {
         return history(application).reported();
     }
 
-    /** Returns the applications that have problems. */
+    List<Kind> exported(String application) {
+        return history(application).exported();
+    }
+
+    /** Returns the applications that have problems to export. */
     List<String> applications() {
         return histories.keys();
     }
@@ -81,8 +91,7 @@ final class ProblemTracker {
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         histories
                 .entries()
-                .forEach(entry ->
-                        entry.getValue().reported().forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum)));
+                .forEach(entry -> entry.getValue().exported().forEach(kind -> counts.merge(kind, 1, Integer::sum)));
         return counts;
     }
 

@@ -9,12 +9,14 @@ import dev.topoxy.filters.traffic.Transactions.Abort;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds loops of clients that keep running: they leave and join again, abort transactions, or probe in vain. */
@@ -30,6 +32,9 @@ final class RepetitionDiagnosis {
 
     /** The same for poll timeouts, each of which takes five minutes by default. */
     private static final Duration MAX_POLL_PERIOD = Duration.ofMinutes(10);
+
+    /** The most by which the next round of a loop with progress may be late. */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(15);
 
     /** Aborts of one producer in a row that are a loop, however quickly they follow each other. */
     private static final int MANY_ABORTS = 20;
@@ -115,8 +120,8 @@ final class RepetitionDiagnosis {
     /** Kafka Streams never aborts on purpose. Other applications may, so only a standstill makes that a problem. */
     private Optional<Problem> abortedTransactions() {
         List<Abort> aborts = application.errors().transactions().aborts().stream()
-                .filter(abort ->
-                        !abort.timedOut() && !application.waitedForSilentMember(abort.instance(), abort.time()))
+                .filter(abort -> !abort.timedOut()
+                        && !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time()))
                 .toList();
         return aborts.stream()
                 .collect(Collectors.groupingBy(
@@ -207,11 +212,14 @@ final class RepetitionDiagnosis {
             return Optional.empty();
         }
         Instant last = events.get(events.size() - 1);
-        Duration period = Duration.between(rounds.get(rounds.size() - REPETITIONS), rounds.get(rounds.size() - 1))
-                .dividedBy(REPETITIONS - 1);
+        Duration period = IntStream.range(rounds.size() - REPETITIONS + 1, rounds.size())
+                .mapToObj(round -> Duration.between(rounds.get(round - 1), rounds.get(round)))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
         // A commit ends a standstill. With progress, the only sign of the end is that the next event is overdue.
-        Duration patience =
-                stuck.isPresent() ? period.multipliedBy(3).plus(MAX_PERIOD) : period.plus(period.dividedBy(4));
+        Duration patience = stuck.isPresent()
+                ? period.multipliedBy(3).plus(MAX_PERIOD)
+                : period.plus(Collections.min(List.of(period.dividedBy(4), MAX_DELAY)));
         return last.plus(patience).isBefore(application.time())
                 ? Optional.empty()
                 : Optional.of(new Loop(events.size(), events.get(0), stuck));

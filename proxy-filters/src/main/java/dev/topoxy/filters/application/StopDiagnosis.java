@@ -10,6 +10,7 @@ import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import java.time.Duration;
@@ -48,27 +49,52 @@ final class StopDiagnosis {
     }
 
     static List<Problem> of(Application application) {
-        if (application.hasLiveMembers()
-                || application.offsets().runsElsewhere()
-                || application.consumedPerSecond().orElse(0) > 0
-                || GroupRegistry.isSingleUse(application.name())) {
+        if (mayRun(application) || GroupRegistry.isSingleUse(application.name())) {
             return List.of();
         }
         StopDiagnosis diagnosis = new StopDiagnosis(application);
-        return diagnosis.lastSignOfLife().flatMap(diagnosis::find).stream().toList();
+        return diagnosis.lastSignOfLife().or(diagnosis::waitingSince).flatMap(diagnosis::find).stream()
+                .toList();
     }
 
-    private Optional<Problem> find(Instant since) {
-        boolean left = membership.members().isEmpty()
+    /** Returns whether no instance has run for a while, whether or not records wait. */
+    static boolean isStopped(Application application) {
+        // Without current offsets, the members may have moved to another proxy.
+        if (mayRun(application) || application.offsets().lag().isEmpty()) {
+            return false;
+        }
+        StopDiagnosis diagnosis = new StopDiagnosis(application);
+        return !(diagnosis.hasLeft() && diagnosis.isStillRunning())
+                && Stream.concat(
+                                diagnosis.lastSignOfLife().stream(),
+                                application.offsets().partitions().stream().map(PartitionOffsets::readAt))
+                        .allMatch(diagnosis::isLongAgo);
+    }
+
+    private static boolean mayRun(Application application) {
+        return application.hasLiveMembers()
+                || application.offsets().runsElsewhere()
+                || application.consumedPerSecond().orElse(0) > 0;
+    }
+
+    private boolean hasLeft() {
+        return membership.members().isEmpty()
                 && departure.filter(last -> last.cause() == Cause.LEFT).isPresent();
+    }
+
+    private boolean isLongAgo(Instant signOfLife) {
         // A group without members, such as that of a Flink job, only shows itself when it commits.
         Duration pause = membership.equals(Membership.NONE)
                 ? SILENCE.plus(offsets.commitInterval().multipliedBy(2))
-                : left ? RESTART : SILENCE;
-        if (since.plus(pause).isAfter(application.time())) {
+                : hasLeft() ? RESTART : SILENCE;
+        return !signOfLife.plus(pause).isAfter(application.time());
+    }
+
+    private Optional<Problem> find(Instant since) {
+        if (!isLongAgo(since)) {
             return Optional.empty();
         }
-        if (left && isStillRunning()) {
+        if (hasLeft() && isStillRunning()) {
             return Optional.of(Problem.of(
                     Kind.NO_PROGRESS,
                     "left",
@@ -77,18 +103,16 @@ final class StopDiagnosis {
                             + " the application probably waits for another system.",
                     since));
         }
-        String advice = left
+        String advice = hasLeft()
                 ? "The instances have left the group. Start them again. If nobody stopped them, their log has an"
                         + " exception."
                 : "No instance sends heartbeats. Check whether they were stopped, have crashed or cannot reach the"
                         + " brokers.";
-        return waiting()
-                .map(records -> Problem.of(
-                        Kind.STOPPED,
-                        "",
-                        "Stopped " + HumanReadable.duration(Duration.between(since, application.time())) + " ago",
-                        records + " " + advice,
-                        since));
+        // A proxy that has started later does not know when it stopped.
+        String title = lastSignOfLife().isEmpty()
+                ? "Stopped"
+                : "Stopped " + HumanReadable.duration(Duration.between(since, application.time())) + " ago";
+        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + " " + advice, since));
     }
 
     private Optional<Instant> lastSignOfLife() {
@@ -107,11 +131,11 @@ final class StopDiagnosis {
                         offsets.lastCommit().stream(),
                         offsets.lastProgress().stream())
                 .flatMap(times -> times)
-                .max(Comparator.naturalOrder())
-                .or(() -> backlogs()
-                        .map(Backlog::stalled)
-                        .max(Comparator.naturalOrder())
-                        .map(application.time()::minus));
+                .max(Comparator.naturalOrder());
+    }
+
+    private Optional<Instant> waitingSince() {
+        return backlogs().map(Backlog::stalled).max(Comparator.naturalOrder()).map(application.time()::minus);
     }
 
     private Stream<Backlog> backlogs() {
@@ -133,10 +157,12 @@ final class StopDiagnosis {
 
     /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
     private Optional<String> waiting() {
+        // In a partition that no proxy has seen being read, a single offset may be the marker of a transaction.
+        long markers = lastSignOfLife().isEmpty() ? 1 : 0;
         // Members that do not use a proxy would commit them in this time.
         if (backlogs()
                 .anyMatch(backlog ->
-                        backlog.records() > 0 && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
+                        backlog.records() > markers && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
             long records = backlogs().mapToLong(Backlog::records).sum();
             return Optional.of((offsets.lag().isPresent() ? "" : "At least ")
                     + HumanReadable.plural(records, "record")

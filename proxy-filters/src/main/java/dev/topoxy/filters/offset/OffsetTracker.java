@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,7 @@ public final class OffsetTracker {
 
     private final BoundedMap<String, TrackedOffsets> groups;
     private final BoundedMap<String, Long> deletions;
+    private final StoppedGroups stopped = new StoppedGroups();
     private final int maxPartitions;
     private final Supplier<Optional<String>> whyNoQueries;
     private final LongSupplier nanoTime;
@@ -113,6 +115,15 @@ public final class OffsetTracker {
             }
             group.expectMembers();
         });
+    }
+
+    /** Follows groups that were seen at these times, if the brokers say that they have offsets and no members. */
+    public void recall(Map<String, Instant> lastSeen) {
+        stopped.add(lastSeen);
+    }
+
+    StoppedGroups stopped() {
+        return stopped;
     }
 
     /** Records that a member has left, which releases its partitions at once. */

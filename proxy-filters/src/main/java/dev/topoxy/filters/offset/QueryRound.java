@@ -56,6 +56,7 @@ final class QueryRound {
         askForStarts();
         askForTransactions();
         askForMembers();
+        tracker.stopped().ask(brokers, tracker);
     }
 
     /** Chooses the groups of this round, and returns whether there are any. Does not block. */
@@ -75,7 +76,7 @@ final class QueryRound {
             groups.add(turns.get(i).group);
             tracker.changeIfKnown(turns.get(i).group, group -> group.asked(now));
         }
-        return !groups.isEmpty();
+        return !groups.isEmpty() || tracker.stopped().isDue();
     }
 
     /** Returns the matching partitions of the groups that have any. */

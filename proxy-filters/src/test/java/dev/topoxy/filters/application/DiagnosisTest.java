@@ -2,8 +2,12 @@ package dev.topoxy.filters.application;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Problem.Kind;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Rebalance;
@@ -32,7 +36,10 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the texts that operators read about the problems of the application {@code shop}. */
 class DiagnosisTest {
@@ -45,6 +52,7 @@ class DiagnosisTest {
     private final List<Rebalance> rebalances = new ArrayList<>();
     private Optional<Deployment> deployment = Optional.empty();
     private GroupOffsets offsets = GroupOffsets.NONE;
+    private Instant now = NOW;
 
     private static Member member(String id, String instance, String... active) {
         return new Member(
@@ -61,7 +69,7 @@ class DiagnosisTest {
     private Application shop() {
         return new Application(
                 "shop",
-                NOW,
+                now,
                 new Membership(members, rebalances, OptionalInt.empty()),
                 Optional.of(metrics.current()),
                 Optional.of(metrics.history()),
@@ -177,6 +185,30 @@ class DiagnosisTest {
         assertThat(problem.task()).contains("0_2");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 50})
+    void dropped_records_are_a_problem_until_the_next_ones_are_overdue(int period) {
+        HeapShare share = HeapShare.ofBytes(5 << 20);
+        ProblemTracker tracker = new ProblemTracker("main", share);
+        GroupCatalog catalog = new GroupCatalog(
+                "main",
+                new GroupRegistry(share, System::nanoTime, () -> now),
+                Optional.empty(),
+                name -> Optional.empty(),
+                name -> TopologyChanges.REJECT,
+                new TopologySummaryCache(share, new Throttle()),
+                () -> now);
+        int last = 500;
+        for (int second = 0; second < last + 120; second += 5) {
+            now = NOW.plusSeconds(second);
+            metrics.drop("0_2", second < last + 60 ? 1_204 : 0, 1_000L * (Math.min(second, last) / period));
+            tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()));
+            assertThat(tracker.reported("shop"))
+                    .as("after %d s", second)
+                    .hasSize(second >= 120 && second < Math.min(last + 65, last + period + 20) ? 1 : 0);
+        }
+    }
+
     @Test
     void a_foreign_key_join_may_drop_stale_responses() {
         metrics.drop("0_2", 1_204);
@@ -239,12 +271,21 @@ class DiagnosisTest {
 
     @Test
     void an_instance_that_disappears_is_reported_until_it_is_replaced() {
-        rebalances.add(removal(7, Optional.of(NOW.minusSeconds(60))));
+        rebalances.add(removal(7, Optional.of(NOW.minusSeconds(10))));
         Problem problem = only(Kind.MEMBER_REMOVED);
         assertThat(problem.title()).isEqualTo("shop-2 disappeared");
-        assertThat(problem.text()).contains("Its 2 tasks did not run for 47 s until other members took over.");
+        assertThat(problem.text()).contains("Its 2 tasks did not run for 1 min 30 s until other members took over.");
 
         rebalances.add(0, joined(8, NOW.minusSeconds(10)));
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
+    }
+
+    @Test
+    void an_instance_that_disappears_is_reported_until_others_run_its_tasks() {
+        rebalances.add(removal(7, Optional.empty()));
+        assertThat(only(Kind.MEMBER_REMOVED).text()).contains("Its 2 tasks stopped");
+
+        rebalances.set(0, removal(7, Optional.of(NOW.minusSeconds(20))));
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
@@ -258,13 +299,13 @@ class DiagnosisTest {
 
     @Test
     void a_killed_instance_that_restarts_before_its_session_times_out_is_no_problem() {
-        rebalances.add(removal(7, Optional.of(NOW.minusSeconds(60))));
+        rebalances.add(removal(7, Optional.empty()));
         rebalances.add(joined(6, NOW.minusSeconds(95)));
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
     private static Rebalance ofFirstThread(int number, Cause cause) {
-        return new Rebalance(number, NOW.minusSeconds(60), cause, List.of("m1"), List.of("shop-0"), List.of());
+        return new Rebalance(number, NOW.minusSeconds(10), cause, List.of("m1"), List.of("shop-0"), List.of());
     }
 
     @Test
@@ -279,7 +320,7 @@ class DiagnosisTest {
     @Test
     void only_the_instance_that_does_not_return_after_an_outage_of_the_broker_has_disappeared() {
         rebalances.add(new Rebalance(
-                7, NOW.minusSeconds(60), Cause.TIMED_OUT, List.of("m1", "m9"), List.of("shop-0", "shop-2"), List.of()));
+                7, NOW.minusSeconds(10), Cause.TIMED_OUT, List.of("m1", "m9"), List.of("shop-0", "shop-2"), List.of()));
         Problem problem = only(Kind.MEMBER_REMOVED);
         assertThat(problem.title()).isEqualTo("shop-2 disappeared");
         assertThat(problem.text()).startsWith("The broker removed 1 thread of shop-2 because");
@@ -292,7 +333,7 @@ class DiagnosisTest {
         rebalances.add(ofFirstThread(8, Cause.TIMED_OUT));
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
 
-        rebalances.add(removal(7, Optional.of(NOW.minusSeconds(60))));
+        rebalances.add(removal(7, Optional.empty()));
         assertThat(only(Kind.MEMBER_REMOVED).title()).isEqualTo("shop-2 disappeared");
     }
 

@@ -65,6 +65,18 @@ class RepetitionDiagnosisTest {
     }
 
     @Test
+    void a_slow_and_uneven_loop_lasts_until_its_next_round_is_15_seconds_late() {
+        for (int pause : new int[] {0, 110, 60}) {
+            shop.pass(pause);
+            shop.abortTransaction();
+        }
+        shop.pass(125);
+        assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.TRANSACTION_LOOP);
+        shop.pass(1);
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
     void a_thread_that_is_fenced_again_and_again_is_not_called_slow() {
         for (int round = 0; round < 3; round++) {
             shop.pass(20);

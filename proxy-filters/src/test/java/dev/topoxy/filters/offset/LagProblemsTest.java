@@ -2,8 +2,10 @@ package dev.topoxy.filters.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.Problem;
 import dev.topoxy.filters.application.Problem.Kind;
+import dev.topoxy.filters.application.TimelineEvent;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -132,9 +134,50 @@ class LagProblemsTest {
         world.log(1).deleteAll();
         world.run(5);
         world.start(0, 1);
-        assertThat(expect(Kind.RECORDS_LOST, 10).title())
-                .isEqualTo("About 300 records of payments were deleted before they were read");
-        expectEnd(120);
+        assertThat(world.secondsUntil(() -> !world.problems().isEmpty())).isLessThanOrEqualTo(10);
+        assertThat(world.problems())
+                .extracting(Problem::title)
+                .containsExactly("About 300 records of payments were deleted before they were read");
+        expectEnd(30);
+    }
+
+    @Test
+    void a_loss_that_is_over_stays_in_the_timeline_and_lets_alerts_fire() {
+        running(5).stop();
+        world.run(30);
+        world.log(0).deleteAll();
+        SimulatedConsumer consumer = world.start(0, 1);
+        world.run(45);
+        consumer.stop();
+        Applications applications = world.proxy.applications;
+        world.run(240, () -> {
+            assertThat(world.problems()).extracting(Problem::kind).doesNotContain(Kind.RECORDS_LOST);
+            assertThat(applications.exportedProblems(Simulation.GROUP)).contains(Kind.RECORDS_LOST);
+            assertThat(applications.problemCounts()).containsEntry(Kind.RECORDS_LOST, 1);
+        });
+        world.run(120);
+        assertThat(applications.problemCounts()).doesNotContainKey(Kind.RECORDS_LOST);
+        assertThat(applications
+                        .timeline(Simulation.GROUP)
+                        .orElseThrow()
+                        .timeline()
+                        .events())
+                .filteredOn(event -> event.kind().equals("RECORDS_LOST"))
+                .singleElement()
+                .matches(TimelineEvent::hasEnded);
+    }
+
+    @Test
+    void losses_are_one_problem_while_the_application_stays_away() {
+        running(5).stop();
+        world.run(30);
+        for (int retentionCheck = 0; retentionCheck < 3; retentionCheck++) {
+            world.log(0).deleteAll();
+            world.run(15);
+            world.run(
+                    285,
+                    () -> assertThat(world.problems()).extracting(Problem::kind).contains(Kind.RECORDS_LOST));
+        }
     }
 
     @Test

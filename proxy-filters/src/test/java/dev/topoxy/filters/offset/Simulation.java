@@ -51,6 +51,11 @@ final class Simulation implements BrokerQueries {
     boolean denied;
     int queries;
     Duration clockError = Duration.ZERO;
+    Mode mode = Mode.GATEWAY;
+
+    /** The groups in the description store, and when they were last seen. */
+    final Map<String, Instant> stored = new HashMap<>();
+
     Proxy proxy = new Proxy();
 
     /** Further proxies, with which it shares what it knows. */
@@ -82,7 +87,7 @@ final class Simulation implements BrokerQueries {
             GroupCatalog catalog = new GroupCatalog(
                     "main",
                     groups,
-                    Optional.empty(),
+                    Optional.of(new StoredGroups(stored)),
                     name -> Optional.empty(),
                     name -> TopologyChanges.REJECT,
                     new TopologySummaryCache(share, new Throttle()),
@@ -91,7 +96,7 @@ final class Simulation implements BrokerQueries {
                     offsets.tracker(),
                     () -> offsets.tick(Runnable::run),
                     fleet,
-                    Mode.GATEWAY,
+                    mode,
                     share,
                     Simulation.this::nanos,
                     Simulation.this::now);

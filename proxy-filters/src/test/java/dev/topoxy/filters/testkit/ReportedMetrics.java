@@ -155,6 +155,11 @@ public final class ReportedMetrics implements LiveMetrics {
 
     /** Has a task drop records. */
     public void drop(String task, double perMinute) {
+        drop(task, perMinute, 5_000);
+    }
+
+    /** Has a task drop records, up to a total since its start. */
+    public void drop(String task, double perMinute, long total) {
         tasks.replaceAll(each -> each.task().equals(task)
                 ? new Task(
                         task,
@@ -162,7 +167,7 @@ public final class ReportedMetrics implements LiveMetrics {
                         each.restoreRemaining(),
                         each.restoreHighest(),
                         each.restoreMovedAt(),
-                        OptionalLong.of(5_000),
+                        OptionalLong.of(total),
                         OptionalDouble.of(perMinute))
                 : each);
     }
