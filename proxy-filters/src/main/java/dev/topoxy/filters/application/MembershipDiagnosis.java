@@ -64,6 +64,10 @@ final class MembershipDiagnosis {
                     report(removal);
                 }
             }
+            if (rebalance.isDeparture()) {
+                // These members were in the group until then, so they had continued after any earlier removal.
+                continued.addAll(rebalance.members());
+            }
         }
     }
 

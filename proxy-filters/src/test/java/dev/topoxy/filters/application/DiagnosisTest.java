@@ -327,6 +327,20 @@ class DiagnosisTest {
         assertThat(problem.member()).contains("m9");
     }
 
+    /** As seen when the proxy's clock jumped, and the proxy was then paused for longer than a session. */
+    @Test
+    void a_member_that_continued_has_not_disappeared_when_it_later_leaves_or_joins_again() {
+        rebalances.add(ofFirstThread(9, Cause.JOINED));
+        rebalances.add(ofFirstThread(8, Cause.TIMED_OUT));
+        rebalances.add(ofFirstThread(7, Cause.TIMED_OUT));
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
+
+        members.remove(0);
+        rebalances.remove(0);
+        rebalances.set(0, ofFirstThread(8, Cause.LEFT));
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
+    }
+
     @Test
     void a_member_that_joins_again_replaces_no_other_one() {
         rebalances.add(ofFirstThread(9, Cause.JOINED));
