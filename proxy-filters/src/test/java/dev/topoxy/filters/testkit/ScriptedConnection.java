@@ -13,25 +13,17 @@ import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.wire.FrameSink;
-import dev.topoxy.core.wire.Messages;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -40,13 +32,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** A client connection to a {@link StubBroker} through filters. */
-public final class ScriptedConnection implements ClientConnection {
+public final class ScriptedConnection extends TestConnection {
 
-    public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
-
-    private static final AtomicInteger connections = new AtomicInteger();
-
-    private final ConnectionId id = new ConnectionId("c" + connections.incrementAndGet());
     private final StubBroker broker;
     private final List<Observer> observers;
     private final Observers watching;
@@ -111,24 +98,11 @@ public final class ScriptedConnection implements ClientConnection {
 
     /** Shows the observers a request as the relay does, in small chunks. Returns how to show them its response. */
     public Consumer<ApiMessage> relay(ApiMessage request, int version) {
-        RequestHeaderData header = new RequestHeaderData()
-                .setRequestApiKey(request.apiKey())
-                .setRequestApiVersion((short) version)
-                .setClientId(clientId);
         Tap tap = Objects.requireNonNull(watching.tap(request.apiKey(), (short) version), "Nobody watches this API");
-        inChunks(
-                Messages.requestFrame(UnpooledByteBufAllocator.DEFAULT, header, request),
-                tap.before((chunk, last) -> {}));
+        inChunks(requestFrame(request, version), tap.before((chunk, last) -> {}));
         return response -> {
             var unused = tap.startResponse();
-            inChunks(
-                    Messages.responseFrame(
-                            UnpooledByteBufAllocator.DEFAULT,
-                            ApiKeys.forId(request.apiKey()),
-                            (short) version,
-                            0,
-                            response),
-                    tap::response);
+            inChunks(responseFrame(response, version), tap::response);
         };
     }
 
@@ -136,7 +110,6 @@ public final class ScriptedConnection implements ClientConnection {
         for (int size = 16; frame.isReadable(); size += 3) {
             sink.accept(frame.readSlice(Math.min(size, frame.readableBytes())), !frame.isReadable());
         }
-        frame.release();
     }
 
     /** Sends a request of which the proxy only keeps the first bytes. */
@@ -159,11 +132,6 @@ public final class ScriptedConnection implements ClientConnection {
     }
 
     @Override
-    public ConnectionId id() {
-        return id;
-    }
-
-    @Override
     public Client client() {
         return new Client(clientId, InetAddress.getLoopbackAddress(), KafkaPrincipal.ANONYMOUS);
     }
@@ -174,33 +142,8 @@ public final class ScriptedConnection implements ClientConnection {
     }
 
     @Override
-    public String clusterName() {
-        return "main";
-    }
-
-    @Override
-    public boolean isJavaClient() {
-        return true;
-    }
-
-    @Override
-    public EventExecutor eventLoop() {
-        return ImmediateEventExecutor.INSTANCE;
-    }
-
-    @Override
-    public CompletableFuture<BrokerApis> brokerApis() {
-        return CompletableFuture.completedFuture(broker.apis());
-    }
-
-    @Override
-    public Optional<BrokerApis> knownBrokerApis() {
-        return Optional.of(broker.apis());
-    }
-
-    @Override
-    public CompletableFuture<String> clusterId() {
-        return CompletableFuture.completedFuture(CLUSTER_ID);
+    BrokerApis apis() {
+        return broker.apis();
     }
 
     /** Stands for the relay, for an API without filters. */

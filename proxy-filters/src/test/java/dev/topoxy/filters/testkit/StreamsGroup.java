@@ -96,7 +96,7 @@ public final class StreamsGroup {
     }
 
     public TopologyVersion topology() {
-        return TopologyDescriptionIds.of(ScriptedConnection.CLUSTER_ID, id, joinedTopology());
+        return TopologyDescriptionIds.of(TestConnection.CLUSTER_ID, id, joinedTopology());
     }
 
     public StreamsGroupHeartbeatRequestData join(String member) {

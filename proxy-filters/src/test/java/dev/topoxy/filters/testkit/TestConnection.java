@@ -1,0 +1,85 @@
+package dev.topoxy.filters.testkit;
+
+import dev.topoxy.core.filter.BrokerApis;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.core.wire.Messages;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** What the client connections of tests have in common: a cluster, an event loop that runs tasks at once, and frames. */
+public abstract class TestConnection implements ClientConnection {
+
+    public static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
+
+    private static final AtomicInteger connections = new AtomicInteger();
+
+    private final ConnectionId id = new ConnectionId("c" + connections.incrementAndGet());
+
+    abstract BrokerApis apis();
+
+    final ByteBuf requestFrame(ApiMessage request, int version) {
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(request.apiKey())
+                .setRequestApiVersion((short) version)
+                .setClientId(client().id());
+        return copy(Messages.requestFrame(ByteBufAllocator.DEFAULT, header, request));
+    }
+
+    static ByteBuf responseFrame(ApiMessage response, int version) {
+        ApiKeys api = ApiKeys.forId(response.apiKey());
+        return copy(Messages.responseFrame(ByteBufAllocator.DEFAULT, api, (short) version, 0, response));
+    }
+
+    /** Returns a buffer that need not be released. */
+    private static ByteBuf copy(ByteBuf frame) {
+        byte[] bytes = ByteBufUtil.getBytes(frame);
+        frame.release();
+        return Unpooled.wrappedBuffer(bytes);
+    }
+
+    @Override
+    public final ConnectionId id() {
+        return id;
+    }
+
+    @Override
+    public final String clusterName() {
+        return "main";
+    }
+
+    @Override
+    public final boolean isJavaClient() {
+        return true;
+    }
+
+    @Override
+    public final EventExecutor eventLoop() {
+        return ImmediateEventExecutor.INSTANCE;
+    }
+
+    @Override
+    public final CompletableFuture<BrokerApis> brokerApis() {
+        return CompletableFuture.completedFuture(apis());
+    }
+
+    @Override
+    public final Optional<BrokerApis> knownBrokerApis() {
+        return Optional.of(apis());
+    }
+
+    @Override
+    public final CompletableFuture<String> clusterId() {
+        return CompletableFuture.completedFuture(CLUSTER_ID);
+    }
+}
