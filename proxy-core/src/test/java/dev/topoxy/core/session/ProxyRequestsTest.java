@@ -4,17 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.Request;
 import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestFilter;
 import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -73,5 +80,41 @@ class ProxyRequestsTest extends AbstractFilteredRelayTest {
                 assertThat(Frames.correlationId(each.read())).isEqualTo(2);
             }
         }
+    }
+
+    @Test
+    void a_connection_looks_up_at_most_100_topics_at_a_time() throws Exception {
+        try (ScriptedBroker broker = ScriptedBroker.responding(ProxyRequestsTest::describeTopics);
+                TestProxy proxy = TestProxy.of(
+                        broker,
+                        heartbeats((request, call) -> call.connection()
+                                .brokerApis()
+                                .thenCompose(known -> countDescribed(call.connection(), 150))
+                                .thenApply(count -> new HeartbeatResponseData().setThrottleTimeMs(count))));
+                Wire client = proxy.connect()) {
+            client.send(heartbeat(1));
+
+            assertThat(Frames.readResponse(new HeartbeatResponseData(), VERSION, client.read())
+                            .throttleTimeMs())
+                    .isEqualTo(100);
+        }
+    }
+
+    private static CompletableFuture<Integer> countDescribed(ClientConnection connection, int topics) {
+        return IntStream.range(0, topics)
+                .mapToObj(each -> connection
+                        .describeTopic(new Uuid(1, each))
+                        .handle((metadata, failure) -> failure == null ? 1 : 0))
+                .reduce(CompletableFuture.completedFuture(0), (sum, next) -> sum.thenCombine(next, Integer::sum));
+    }
+
+    private static byte[] describeTopics(Request request) {
+        if (request.apiKey() == ApiKeys.METADATA.id) {
+            return Frames.response(request.version(), request.correlationId(), new MetadataResponseData());
+        }
+        ApiVersionsResponseData versions = new ApiVersionsResponseData();
+        versions.apiKeys()
+                .add(new ApiVersion().setApiKey(ApiKeys.METADATA.id).setMaxVersion(ApiKeys.METADATA.latestVersion()));
+        return Frames.response(request.version(), request.correlationId(), versions);
     }
 }

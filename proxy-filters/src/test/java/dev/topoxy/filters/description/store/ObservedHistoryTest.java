@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
@@ -137,6 +138,24 @@ class ObservedHistoryTest {
                 .orElseThrow();
         assertThat(known.summary().hasCurrent()).isFalse();
         assertThat(known.current().description().subtopologies()).isEmpty();
+    }
+
+    @Test
+    void the_placeholder_does_not_count_after_an_earlier_release_has_stored_a_push_before_it() throws Exception {
+        ObjectMapper mapper = new ObjectMapper();
+        JsonNode json = mapper.readTree(GroupDocumentJson.write(withoutPushes(ObservedHistory.NONE)));
+        try (HistoryStore store = memory(HeapShare.unlimited(), Map.of())) {
+            store.add(MEMBER, "g", TOPOLOGY, reading("pushed")).get();
+            JsonNode pushed =
+                    mapper.readTree(GroupDocumentJson.write(store.document("g").orElseThrow()));
+            json.<ArrayNode>withArray("versions").insert(0, pushed.at("/versions/0"));
+        }
+        byte[] stored = mapper.writeValueAsBytes(json);
+
+        assertThat(json.get("versions")).hasSize(2);
+        assertThat(GroupDocumentJson.read(stored).orElseThrow().allVersions()).hasSize(1);
+        assertThat(GroupDocumentJson.readSummary(stored).orElseThrow().allVersions())
+                .isEqualTo(1);
     }
 
     @Test
