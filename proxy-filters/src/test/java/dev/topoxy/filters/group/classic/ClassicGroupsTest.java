@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.ClassicLayout.Subtopology;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -340,6 +342,34 @@ class ClassicGroupsTest {
         assertThat(groups.groupIds()).isEmpty();
         assertThat(events).isEmpty();
         assertThat(broker.received(ApiKeys.DESCRIBE_GROUPS)).hasSize(1);
+    }
+
+    @Test
+    void a_partition_moves_at_once_if_its_new_owner_learns_of_it_first() {
+        a.assignor = "range";
+        b.assignor = "range";
+        startBoth();
+        a.rejoin(BYSTANDER).gets("0_0", "1_0", "1_1").joined(2, List.of(a, b));
+        b.rejoin(BYSTANDER).gets("0_1").joined(2, List.of());
+
+        a.sync(List.of(a, b));
+
+        assertThat(shop().members())
+                .extracting(member -> member.partitions().orElseThrow().names())
+                .containsExactlyInAnyOrder(List.of("in-0-0", "in-1-0", "in-1-1"), List.of("in-0-1"));
+    }
+
+    @Test
+    void the_heap_share_is_charged_for_the_layout_and_for_interrupted_tasks() {
+        String[] tasks = IntStream.range(0, 500).mapToObj(each -> each + "_0").toArray(String[]::new);
+        round(1, a.arrive("").gets(tasks));
+        long layout = HeapSize.of(groups.layout("shop"));
+
+        a.leave("the consumer is being closed");
+
+        assertThat(shop().members()).isEmpty();
+        assertThat(last().interruptions().get(0).tasks()).hasSize(500);
+        assertThat(share.used()).isGreaterThan(layout + HeapSize.of(last()));
     }
 
     @Test
