@@ -85,7 +85,7 @@ function Partitions({partitions, troubled, app, cluster}) {
             <tr key=${partition} class=${hot ? 'hot' : ''}>
               <td>${partition}</td>
               <td class="number">${lag === undefined ? '?' : amount(lag)}</td>
-              <td class="bar"><i style=${{width: Math.max(2, (lag ?? 0) / most * 80) + 'px'}} /></td>
+              <td class="bar"><i style=${{width: Math.max(2, (lag ?? 0) / most * 56) + 'px'}} /></td>
               <td>${owner && html`<a
                   href=${href({cluster, application: app.application, tab: 'members', params: {member}})}>${threadName(owner)}</a>`}</td>
             </tr>`;

@@ -10,8 +10,9 @@ const LINKS = {
   topology: 'Show in the topology', timeline: 'Show the timeline', members: 'Show the members', versions: 'Show the versions',
 };
 
-function Since({problem, now}) {
-  return html`<span class="since number">since ${clock(problem.since)} · ${age(now - Date.parse(problem.since))}</span>`;
+/** The title of a stop already has its age. */
+function Since({problem: {kind, since}, now}) {
+  return html`<span class="since number">since ${clock(since)}${kind !== 'stopped' && ` · ${age(now - Date.parse(since))}`}</span>`;
 }
 
 function Leading({problem, app, cluster, now}) {
