@@ -25,6 +25,7 @@ public final class Invoices {
         Properties settings = new Properties();
         settings.putAll(Map.of(
                 StreamsConfig.APPLICATION_ID_CONFIG, "invoices",
+                StreamsConfig.CLIENT_ID_CONFIG, "invoices-1",
                 StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, SERVERS,
                 StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "1000",
                 StreamsConfig.STATE_DIR_CONFIG, System.getProperty("java.io.tmpdir") + "/invoices",

@@ -28,6 +28,7 @@ public final class Shop {
         Properties settings = new Properties();
         settings.putAll(Map.of(
                 StreamsConfig.APPLICATION_ID_CONFIG, "shop",
+                StreamsConfig.CLIENT_ID_CONFIG, "shop-v" + version,
                 StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, SERVERS,
                 StreamsConfig.GROUP_PROTOCOL_CONFIG, "streams",
                 StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "1000",

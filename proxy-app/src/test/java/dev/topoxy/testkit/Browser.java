@@ -240,6 +240,10 @@ public final class Browser implements AutoCloseable {
                                 Map.of("name", "prefers-reduced-motion", "value", "reduce"))));
     }
 
+    public void hideScrollbars() {
+        call("Emulation.setScrollbarsHidden", Map.of("hidden", true));
+    }
+
     public void screenshot(Path file) throws IOException {
         String data = call("Page.captureScreenshot", Map.of("format", "png"))
                 .required("data")

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,6 +19,7 @@ import org.awaitility.Awaitility;
 final class Screenshots {
 
     private static final int WIDTH = 1200;
+    private static final Duration HISTORY = Duration.ofSeconds(210);
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
     private static final Pattern SHOP_IS_BEHIND = Pattern.compile("Open (http\\S+/)#/demo/applications/shop");
     private static final Path PICTURES = Workspace.module().resolveSibling("docs/images");
@@ -70,11 +72,12 @@ final class Screenshots {
     private void takeAll() throws IOException {
         String shop = "#/demo/applications/shop";
         String invoices = "#/demo/applications/invoices";
-        awaitElement(shop, ".diagnosis .leading");
-        awaitElement(invoices, ".diagnosis .others");
-        take("summary", 760, invoices, "body:has(.diagnosis .leading) .lag-chart svg");
-        take("overview", 560, "", ".application-table");
-        take("topology", 760, shop + "/topology?node=t%3Aorders", "body:has(.drawing .topic) .chart canvas");
+        Instant chartsFilled = Instant.now().plus(HISTORY);
+        Awaitility.await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(chartsFilled));
+        browser.hideScrollbars();
+        take("summary", 800, invoices, "body:has(.diagnosis .others) .lag-chart svg");
+        take("overview", 540, "", "body:has(.problem-list li + li) .application-table");
+        take("topology", 800, shop + "/topology?node=t%3Aorders", "body:has(.drawing .topic) .chart canvas");
     }
 
     private void awaitElement(String place, String selector) {
