@@ -53,7 +53,8 @@ public record ApplicationSummary(
     public record UnknownLag(@Nullable Instant since, String reason) {
 
         static @Nullable UnknownLag of(GroupOffsets offsets) {
-            return offsets.partitions().isEmpty() || offsets.lag().isPresent()
+            return (offsets.partitions().isEmpty() && !offsets.incomplete())
+                            || offsets.lag().isPresent()
                     ? null
                     : new UnknownLag(
                             Numbers.seconds(offsets.unknownSince()),

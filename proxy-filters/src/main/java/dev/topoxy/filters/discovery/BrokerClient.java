@@ -89,14 +89,19 @@ final class BrokerClient implements Brokers {
     @Override
     public <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
             throws IOException {
-        if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, TIMEOUT_MS)) {
+        try {
+            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, TIMEOUT_MS)) {
+                throw new IOException("Cannot connect to " + broker.host() + ":" + broker.port());
+            }
+            var sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
+            return type.cast(NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
+                    .responseBody()
+                    .data());
+        } catch (IOException e) {
+            // Otherwise the client remembers the failure, and fails the next request during its backoff.
             client.close(broker.idString());
-            throw new IOException("Cannot connect to " + broker.host() + ":" + broker.port());
+            throw e;
         }
-        var sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);
-        return type.cast(NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM)
-                .responseBody()
-                .data());
     }
 
     @Override

@@ -16,11 +16,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,8 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
     /** A response may take the heap share divided by this number. It is several times larger when it is decoded. */
     private static final int RESPONSE_DIVISOR = 4;
+
+    private static final int MAX_CAUSES = 10;
 
     private final String cluster;
     private final Fleet fleet;
@@ -132,11 +137,16 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
             disconnect();
             failures++;
             if (!thread.isInterrupted()) {
-                report(
-                        Set.of(e instanceof AuthenticationException ? Gap.LOGIN_FAILED : whenUnreachable),
-                        " Cause: " + e);
+                report(Set.of(isOfLogin(e) ? Gap.LOGIN_FAILED : whenUnreachable), " Cause: " + e);
             }
         }
+    }
+
+    /** A client gets its token or ticket while it is created, and wraps that failure. */
+    private static boolean isOfLogin(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof AuthenticationException || cause instanceof LoginException);
     }
 
     private void report(Set<Gap> next, String cause) {

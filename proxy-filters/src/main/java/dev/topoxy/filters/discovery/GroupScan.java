@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -56,6 +57,7 @@ final class GroupScan {
     private long topicsDueAt;
     private long topicsListedAt;
     private boolean hasTopics = true;
+    private boolean hasPartitions = true;
 
     /**
      * Creates a scan that knows no groups yet.
@@ -102,7 +104,7 @@ final class GroupScan {
     }
 
     /** Runs a round, and returns what may be missing from the results. Blocks. */
-    Set<Gap> run(ClusterQueries cluster) throws IOException {
+    Set<Gap> run(ClusterQueries cluster) {
         if (nanoTime.getAsLong() - groupsDueAt >= 0) {
             listGroups(cluster);
         }
@@ -117,6 +119,9 @@ final class GroupScan {
         all().forEach(group -> Gap.of(group.result()).ifPresent(gaps::add));
         if (!hasTopics) {
             gaps.add(Gap.NO_TOPICS);
+        }
+        if (!hasPartitions) {
+            gaps.add(Gap.UNANSWERED);
         }
         return gaps;
     }
@@ -297,7 +302,7 @@ final class GroupScan {
         }
     }
 
-    private void poll(ClusterQueries cluster, List<ListedGroup> described) throws IOException {
+    private void poll(ClusterQueries cluster, List<ListedGroup> described) {
         Map<String, DiscoveredGroup> found = new LinkedHashMap<>();
         for (ListedGroup group : described) {
             if (group.result() == Result.APPLICATION) {
@@ -306,12 +311,20 @@ final class GroupScan {
                 offsets.remove(group.id());
             }
         }
-        Map<String, Integer> partitions = cluster.partitions(found.values().stream()
-                .flatMap(group -> group.topics().stream())
-                .collect(Collectors.toSet()));
-        offsets.poll(found.entrySet().stream()
-                .map(each -> each.getValue().reading(each.getKey(), partitions))
-                .toList());
+        if (found.isEmpty()) {
+            hasPartitions |= ids().isEmpty();
+            return;
+        }
+        try {
+            Map<String, Integer> partitions = cluster.partitions(found.values().stream()
+                    .flatMap(group -> group.topics().stream())
+                    .collect(Collectors.toSet()));
+            hasPartitions = true;
+            offsets.poll(
+                    found.keySet(), id -> Objects.requireNonNull(found.get(id)).reading(id, partitions));
+        } catch (IOException e) {
+            hasPartitions = false;
+        }
     }
 
     private Instant time() {

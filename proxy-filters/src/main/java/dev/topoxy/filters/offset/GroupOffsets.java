@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
  * @param commitInterval the time within which it usually commits; at least 30 s
  * @param runsElsewhere whether the brokers show members or commits, although no member uses the proxy
- * @param incomplete whether partitions are missing for lack of memory
+ * @param incomplete whether partitions are missing for lack of memory or rights
  * @param whyUnknown why Topoxy cannot ask the brokers for missing values, and how to change that
  */
 public record GroupOffsets(

@@ -8,6 +8,7 @@ import dev.topoxy.filters.topology.InternalTopics;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -96,9 +98,13 @@ public final class PolledOffsets {
                 .anyMatch(each -> each.streamTime() >= 0 || InternalTopics.isRepartitionTopic(groupId, each.topic()));
     }
 
-    /** Asks for the offsets of those groups that have waited longest, in three batches. Blocks. */
-    public void poll(List<Reading> due) {
-        List<Reading> readings = choose(due);
+    /**
+     * Asks for the offsets of those groups that have waited longest, in three batches. Blocks.
+     *
+     * @param readingOf is only called for these groups, because the partitions of all may not fit into the heap
+     */
+    public void poll(Collection<String> due, Function<String, Reading> readingOf) {
+        List<Reading> readings = choose(due, readingOf);
         // Commits come first, because an end that is older than a commit would hide waiting records.
         var commits = brokers.commits(readings.stream()
                 .filter(reading -> !reading.partitions.isEmpty())
@@ -129,14 +135,13 @@ public final class PolledOffsets {
         });
     }
 
-    private List<Reading> choose(List<Reading> due) {
-        List<Reading> longestFirst = new ArrayList<>(due);
-        longestFirst.sort(Comparator.comparingLong(reading -> Optional.ofNullable(groups.get(reading.groupId))
-                .map(PolledGroup::polledAt)
-                .orElse(Uptime.NEVER)));
+    private List<Reading> choose(Collection<String> due, Function<String, Reading> readingOf) {
+        List<String> longestFirst = new ArrayList<>(due);
+        longestFirst.sort(Comparator.comparingLong(id ->
+                Optional.ofNullable(groups.get(id)).map(PolledGroup::polledAt).orElse(Uptime.NEVER)));
         List<Reading> chosen = new ArrayList<>();
         for (int partitions = 0; chosen.size() < due.size() && partitions < MAX_PARTITIONS_PER_POLL; ) {
-            Reading next = longestFirst.get(chosen.size());
+            Reading next = readingOf.apply(longestFirst.get(chosen.size()));
             chosen.add(next);
             partitions += next.partitions.size();
         }

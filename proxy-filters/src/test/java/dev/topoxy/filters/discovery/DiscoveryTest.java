@@ -16,6 +16,7 @@ import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.offset.PolledOffsets;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.DescribedClassicGroup;
 import dev.topoxy.filters.testkit.Heartbeats;
@@ -30,7 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.security.auth.login.LoginException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -323,6 +327,45 @@ class DiscoveryTest {
 
         assertThat(names()).containsExactly("shop");
         assertThat(applications.discoveryGaps()).singleElement().asString().contains("too large");
+    }
+
+    @Test
+    void too_many_partitions_are_not_taken_for_brokers_that_do_not_answer() {
+        cluster.tooLarge.add("orders");
+        for (int round = 0; round < 4; round++) {
+            pass(5);
+            assertThat(applications.discoveryGaps()).singleElement().asString().contains("too large");
+        }
+
+        cluster.tooLarge.clear();
+        pass(10);
+        assertThat(applications.discoveryGaps()).isEmpty();
+        assertThat(shop().lag()).hasValue(10);
+    }
+
+    @Test
+    void only_the_groups_whose_turn_it_is_are_expanded_into_partitions() {
+        Map<TopicPartition, String> many = IntStream.range(0, 6_000)
+                .boxed()
+                .collect(Collectors.toMap(number -> new TopicPartition("wide", number), number -> ""));
+        PolledOffsets offsets = new PolledOffsets(cluster, share, this::nanos, this::now);
+        List<String> expanded = new ArrayList<>();
+        for (int round = 0; round < 2; round++) {
+            offsets.poll(List.of("a", "b", "c", "d"), id -> {
+                expanded.add(id);
+                return new PolledOffsets.Reading(id, many, false);
+            });
+        }
+
+        assertThat(expanded).containsExactly("a", "b", "c", "d");
+    }
+
+    @Test
+    void a_token_that_cannot_be_obtained_is_not_blamed_on_the_brokers() {
+        cluster.loginFailure = Optional.of(new KafkaException(new LoginException("invalid_client")));
+        pass(5);
+
+        assertThat(applications.discoveryGaps()).singleElement().asString().contains("its login");
     }
 
     @Test

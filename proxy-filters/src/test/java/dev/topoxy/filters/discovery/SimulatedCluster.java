@@ -45,7 +45,7 @@ final class SimulatedCluster implements Brokers, BrokerQueries {
     /** Groups and topics that Topoxy may not describe. */
     final Set<String> denied = new HashSet<>();
 
-    /** Groups whose description exceeds the largest response. */
+    /** Groups and topics whose description exceeds the largest response. */
     final Set<String> tooLarge = new HashSet<>();
 
     /** The groups of each DescribeGroups request. */
@@ -109,7 +109,10 @@ final class SimulatedCluster implements Brokers, BrokerQueries {
                         .toList());
     }
 
-    private MetadataResponseData metadata(MetadataRequestData request) {
+    private MetadataResponseData metadata(MetadataRequestData request) throws IOException {
+        if (request.topics() != null && request.topics().stream().anyMatch(each -> tooLarge.contains(each.name()))) {
+            throw new IOException("Disconnected");
+        }
         MetadataResponseData response = new MetadataResponseData();
         response.brokers()
                 .add(new MetadataResponseBroker().setNodeId(1).setHost("broker").setPort(9092));
