@@ -86,14 +86,27 @@ final class Admission {
         String digest = DescriptionDigest.of(description);
         return reviewer.storedDigest(candidate.groupId(), candidate.topology(), call)
                 .thenCompose(stored -> candidate.screen(digest, stored)
-                        ? review(candidate, Optional.of(description), call).thenAccept(ruling -> {
+                        ? review(candidate, Optional.of(description), call).thenCompose(ruling -> {
                             if (ruling.isEmpty()) {
-                                candidate.askAgain();
-                            } else if (!deployments.reviewed(candidate, Optional.of(digest), ruling.get())) {
+                                return askAgain(candidate, call);
+                            }
+                            if (!deployments.reviewed(candidate, Optional.of(digest), ruling.get())) {
                                 throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(TOO_MANY_VERSIONS);
                             }
+                            return CompletableFuture.completedFuture(null);
                         })
                         : CompletableFuture.completedFuture(null));
+    }
+
+    /** If the coordinator answers, the review waits for a classic group to rebalance, which may take any time. */
+    private CompletableFuture<Void> askAgain(Candidate candidate, Call call) {
+        return GroupQueries.checkReadAccess(call, candidate.groupId()).thenAccept(error -> {
+            if (error == Errors.NONE) {
+                candidate.postponeReview(deployments.nanoTime());
+            } else {
+                candidate.askAgain();
+            }
+        });
     }
 
     private CompletableFuture<StreamsGroupHeartbeatResponseData> reviewTopics(WaitingMember member, Call call) {

@@ -144,6 +144,12 @@ final class Candidate {
         phase = new Unasked();
     }
 
+    /** Like {@link #askAgain}, but the time so far does not count towards a review without the description. */
+    synchronized void postponeReview(long now) {
+        phase = new Unasked();
+        reviewStartedAt = now;
+    }
+
     /** Records that another push would fail too. */
     synchronized void cannotDescribe(String memberId, long now) {
         phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);

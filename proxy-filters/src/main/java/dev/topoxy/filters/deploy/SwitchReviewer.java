@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Collects what is known about a running version with the classic protocol for a {@link SwitchComparison}. Its members
@@ -70,6 +71,13 @@ final class SwitchReviewer {
                 .filter(ClassicLayout::complete)
                 .map(layout -> layout.topology(groupId));
         if (assigned.isEmpty() && !group.members().isEmpty()) {
+            log.log(
+                    Level.INFO,
+                    groupId,
+                    "The switch of application {} to the streams protocol is not reviewed yet, because its classic"
+                            + " members rebalance or have no tasks. New instances wait until these have tasks or have"
+                            + " left.",
+                    LogText.quoted(groupId));
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Optional<StreamsGroupTopologyDescription> after =

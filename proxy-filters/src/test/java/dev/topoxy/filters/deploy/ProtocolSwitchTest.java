@@ -195,6 +195,27 @@ class ProtocolSwitchTest extends DeploymentFixture {
     }
 
     @Test
+    void a_long_rebalance_does_not_reduce_the_review_to_topics() {
+        observe("orders", OLD.withLocalStores("cache"), true);
+        DescribedClassicGroup.rebalancing(run("shop-0"));
+        join(OLD, "new");
+        while (now < Duration.ofSeconds(45).toNanos()) {
+            beatAndDescribe(OLD);
+        }
+
+        run("shop-0");
+        beatAndDescribe(OLD);
+
+        assertThat(beat("new").errorMessage()).contains("cache will be removed");
+    }
+
+    private void beatAndDescribe(AppVersion version) {
+        if (beat("new").topologyDescriptionRequired()) {
+            describe(version, "new");
+        }
+    }
+
+    @Test
     void a_stored_version_that_no_longer_runs_is_ignored() {
         observe("payments", AppVersion.of("sums"), true);
 
