@@ -3,6 +3,7 @@ package dev.topoxy.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.cli.Command;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.Browser;
 import dev.topoxy.testkit.FreePorts;
@@ -14,6 +15,7 @@ import dev.topoxy.testkit.StreamsApp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,13 +34,12 @@ class DiscoveryIT {
     private static final Map<String, String> CLASSIC =
             Map.of("group.protocol", "classic", "session.timeout.ms", "6000", "heartbeat.interval.ms", "1000");
 
-    private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
     private final int adminPort = FreePorts.one();
 
     @TempDir
     Path directory;
 
-    private StreamsApp.Setup create(String id) {
+    private StreamsApp.Setup create(KafkaCluster cluster, String id) {
         StreamsApp.Setup setup = StreamsApp.Setup.of(cluster.bootstrap(), id);
         cluster.createTopics(2, setup.topics().all().toArray(String[]::new));
         return setup;
@@ -53,9 +54,10 @@ class DiscoveryIT {
 
     @Test
     void applications_of_both_protocols_are_shown_until_they_connect_through_the_proxy() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
         // One id is the prefix of the other.
-        StreamsApp.Setup classic = create("found").withSettings(CLASSIC);
-        StreamsApp.Setup streams = create("found-too");
+        StreamsApp.Setup classic = create(cluster, "found").withSettings(CLASSIC);
+        StreamsApp.Setup streams = create(cluster, "found-too");
         ShownApplication shown = new ShownApplication(adminPort, "found");
         try (StreamsApp first = StreamsApp.start(classic);
                 StreamsApp second = StreamsApp.start(streams);
@@ -93,6 +95,29 @@ class DiscoveryIT {
                                 .findValuesAsText("application"))
                         .containsOnlyOnce("found", "found-too");
             }
+        }
+    }
+
+    @Test
+    void an_old_broker_passes_the_doctor_and_shows_its_applications() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V3_9);
+        ShownApplication shown = new ShownApplication(adminPort, "found");
+        try (StreamsApp application = StreamsApp.start(create(cluster, "found").withSettings(CLASSIC));
+                ProxyProcess proxy = ProxyProcess.inFrontOf(
+                        cluster.bootstrap(),
+                        directory.resolve("proxy.log"),
+                        "--discover",
+                        "--admin-listen",
+                        shown.admin())) {
+            application.produce(20);
+            List<String> options =
+                    List.of("--bootstrap-servers", cluster.bootstrap(), "--listen", proxy.bootstrap(), "--discover");
+            assertThat(Command.named("doctor")
+                            .orElseThrow()
+                            .run(options, Map.of())
+                            .replaceAll(" +", " "))
+                    .contains("no streams protocol", "yes login not required", "yes own queries", "yes kafka store");
+            await(() -> assertDiscovered(application, "classic"));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.topoxy.app.cli;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.tls.BrokerTlsSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -15,33 +16,27 @@ import org.apache.kafka.common.Node;
 /** Whether the addresses that the brokers and the proxy advertise can be reached from this machine. */
 record AddressChecks(ClusterConfig cluster) {
 
+    private static final String BROKERS = "broker addresses";
+
+    /** Connects to each broker as Topoxy's own clients do. */
+    Finding brokersOfViewer(Collection<Node> nodes) {
+        return connect(nodes, cluster.access().tls());
+    }
+
     /** Connects to each broker as a relayed connection would. */
     Finding brokers(Collection<Node> nodes) {
-        String subject = "broker addresses";
-        List<HostPort> addresses = nodes.stream()
-                .map(node -> new HostPort(node.host(), node.port()))
-                .toList();
-        Optional<Finding> failed = ConnectionCheck.of(
-                        addresses, cluster.upstream().tls())
-                .stream()
-                .map(ConnectionCheck::finding)
-                .filter(Finding::isFailure)
-                .findFirst();
-        if (failed.isPresent()) {
+        Finding relayed = connect(nodes, cluster.upstream().tls());
+        if (relayed.isFailure()) {
             boolean lacksCertificate =
                     !cluster.upstream().tls().equals(cluster.access().tls())
-                            && ConnectionCheck.of(addresses, cluster.access().tls()).stream()
-                                    .noneMatch(check -> check.finding().isFailure());
+                            && !connect(nodes, cluster.access().tls()).isFailure();
             return lacksCertificate
                     ? Finding.no(
-                            subject,
+                            BROKERS,
                             "the brokers accept Topoxy's own TLS settings, but not those of relayed connections",
                             "let applications use the client certificate with --client-login shared, or correct"
                                     + " upstream.tls")
-                    : Finding.no(
-                            subject,
-                            failed.get().text(),
-                            failed.get().fix() + "; see advertised.listeners of the brokers");
+                    : relayed;
         }
         if (cluster.listen().access() instanceof BrokerAddressing.AtPorts atPorts) {
             for (Node node : nodes) {
@@ -53,14 +48,28 @@ record AddressChecks(ClusterConfig cluster) {
                                                 .portOf(other.id())
                                                 .equals(port))) {
                     return Finding.no(
-                            subject,
+                            BROKERS,
                             "node " + node.id() + " has no port of its own at the proxy",
                             atPorts.nodePorts().missingPortHint(node.id()));
                 }
             }
         }
-        return Finding.yes(
-                subject, nodes.size() == 1 ? "the broker responds" : "all " + nodes.size() + " brokers respond");
+        return relayed;
+    }
+
+    private static Finding connect(Collection<Node> nodes, Optional<BrokerTlsSettings> tls) {
+        List<HostPort> addresses = nodes.stream()
+                .map(node -> new HostPort(node.host(), node.port()))
+                .toList();
+        return ConnectionCheck.of(addresses, tls).stream()
+                .map(ConnectionCheck::finding)
+                .filter(Finding::isFailure)
+                .findFirst()
+                .map(failed ->
+                        Finding.no(BROKERS, failed.text(), failed.fix() + "; see advertised.listeners of the brokers"))
+                .orElseGet(() -> Finding.yes(
+                        BROKERS,
+                        nodes.size() == 1 ? "the broker responds" : "all " + nodes.size() + " brokers respond"));
     }
 
     /** Stands in for the proxy for a moment, unless it is running, and connects to its advertised address. */

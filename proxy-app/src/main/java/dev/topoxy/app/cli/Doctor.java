@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.description.store.kafka.TopicCheck;
+import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;
@@ -18,10 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -31,7 +30,6 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 final class Doctor {
 
     private static final String LOGIN = "login";
-    private static final String QUERIES = "own queries";
 
     private static final Map<String, Object> ADMIN = Map.of(
             AdminClientConfig.CLIENT_ID_CONFIG, "topoxy-doctor",
@@ -40,10 +38,12 @@ final class Doctor {
 
     private final ClusterConfig cluster;
     private final KafkaAccess access;
+    private final boolean hasClients;
     private final List<Finding> findings = new ArrayList<>();
 
-    Doctor(ClusterConfig cluster) {
+    Doctor(ClusterConfig cluster, Mode mode) {
         this.cluster = cluster;
+        this.hasClients = mode != Mode.VIEWER;
         this.access = cluster.access();
     }
 
@@ -64,7 +64,9 @@ final class Doctor {
         if (best.versions().isPresent()) {
             findings.addAll(new FeatureChecks(cluster, best.versions().get()).findings());
             examineWithLogin(servers.get(checks.indexOf(best)));
-            findings.add(new AddressChecks(cluster).proxy());
+            if (hasClients) {
+                findings.add(new AddressChecks(cluster).proxy());
+            }
         }
         return findings;
     }
@@ -81,7 +83,7 @@ final class Doctor {
                             "the brokers require " + String.join(" or ", mechanisms)
                                     + ", and Topoxy has no login of its own",
                             "for its own queries and the kafka store, set --command-config to a file with credentials")
-                    .requiredIf(kafkaStore().isPresent() && !storeHasLogin));
+                    .requiredIf(cluster.discover() || (kafkaStore().isPresent() && !storeHasLogin)));
             if (storeHasLogin) {
                 examineStore();
             }
@@ -101,8 +103,9 @@ final class Doctor {
                     access.login()
                             .map(login -> "accepted with " + login.mechanism())
                             .orElse(access.hasCredentials() ? "with the client certificate" : "not required")));
-            findings.add(new AddressChecks(cluster).brokers(nodes));
-            findings.add(queries(admin));
+            AddressChecks addresses = new AddressChecks(cluster);
+            findings.add(hasClients ? addresses.brokers(nodes) : addresses.brokersOfViewer(nodes));
+            findings.add(new QueryCheck(cluster, admin).finding());
             examineStore();
         } catch (ExecutionException e) {
             findings.add(loginFailure(Objects.requireNonNullElse(e.getCause(), e), server));
@@ -147,34 +150,6 @@ final class Doctor {
                 LOGIN,
                 "failed with " + root.getClass().getSimpleName(),
                 "check the sasl.* settings and the source of tokens or tickets; TOPOXY_LOG_LEVEL=INFO shows more");
-    }
-
-    /** Brokers only list what the user may describe, which is all that the queries need. */
-    private static Finding queries(Admin admin) throws InterruptedException {
-        String fix = "grant Topoxy's user Describe on the groups of your applications, and on their topics";
-        try {
-            Collection<GroupListing> groups = admin.listGroups().all().get();
-            long topics = admin.listTopics().names().get().stream()
-                    .filter(topic -> !topic.startsWith("__"))
-                    .count();
-            if (groups.isEmpty()) {
-                return Finding.unknown(
-                        QUERIES, "Topoxy's user sees no groups, and topics: " + topics, "if there are any, " + fix);
-            }
-            // The right to describe the cluster lists all groups. Asking only for a group that exists does not make the
-            // brokers create their offsets topic.
-            admin.listConsumerGroupOffsets(groups.iterator().next().groupId())
-                    .partitionsToOffsetAndMetadata()
-                    .get();
-            return topics == 0
-                    ? Finding.no(QUERIES, "Topoxy's user sees no topics", fix).requiredIf(false)
-                    : Finding.yes(QUERIES, "Topoxy's user sees groups: " + groups.size() + ", topics: " + topics);
-        } catch (ExecutionException e) {
-            return e.getCause() instanceof AuthorizationException
-                    ? Finding.no(QUERIES, "Topoxy's user may not read the offsets of all groups", fix)
-                            .requiredIf(false)
-                    : Finding.unknown(QUERIES, "failed with " + e.getCause(), "");
-        }
     }
 
     /** Checks the {@code kafka} store, with its defaults if another store is configured. */

@@ -6,6 +6,7 @@ import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.filters.fleet.Mode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class DoctorCommand extends Command {
         config.warnings().forEach(warning -> screen.append("warning: " + warning + "\n"));
         long failures = 0;
         for (ClusterConfig cluster : config.clusters()) {
-            List<Finding> findings = examine(cluster, environment.containsKey("TOPOXY_LOG_LEVEL"));
+            List<Finding> findings = examine(cluster, config.mode(), environment.containsKey("TOPOXY_LOG_LEVEL"));
             screen.append("cluster '" + cluster.name() + "' at " + cluster.access() + "\n");
             findings.forEach(finding -> screen.append(finding.lines()));
             failures += findings.stream().filter(Finding::isFailure).count();
@@ -70,7 +71,7 @@ final class DoctorCommand extends Command {
     }
 
     /** Keeps the log off the screen, unless the user has asked for it. */
-    private static List<Finding> examine(ClusterConfig cluster, boolean logs) throws CommandException {
+    private static List<Finding> examine(ClusterConfig cluster, Mode mode, boolean logs) throws CommandException {
         Map<Logger, Level> levels = new HashMap<>();
         if (!logs) {
             Stream.of("org.apache.kafka", Logger.ROOT_LOGGER_NAME)
@@ -81,7 +82,7 @@ final class DoctorCommand extends Command {
         }
         levels.keySet().forEach(logger -> logger.setLevel(Level.OFF));
         try {
-            return new Doctor(cluster).examine();
+            return new Doctor(cluster, mode).examine();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw CommandException.failure("interrupted");

@@ -16,18 +16,19 @@ import org.apache.kafka.common.protocol.ApiKeys;
 record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
 
     private static final String METADATA_VERSION = "metadata.version";
+    private static final int METADATA_LEVEL_4_2 = 28;
 
     /** Releases by their first level of {@code metadata.version}. */
-    private static final NavigableMap<Integer, String> RELEASES =
-            new TreeMap<>(Map.of(1, "3", 22, "4.0", 26, "4.1", 28, "4.2", 30, "4.3", 31, "4.4 or newer"));
+    private static final NavigableMap<Integer, String> RELEASES = new TreeMap<>(
+            Map.of(1, "3", 22, "4.0", 26, "4.1", METADATA_LEVEL_4_2, "4.2", 30, "4.3", 31, "4.4 or newer"));
 
     List<Finding> findings() {
         return List.of(version(), streamsProtocol(), metrics(), deployments());
     }
 
     private Finding version() {
-        return Optional.ofNullable(broker.supportedFeatures().find(METADATA_VERSION))
-                .map(feature -> RELEASES.floorEntry((int) feature.maxVersion()))
+        return supportedLevel()
+                .map(RELEASES::floorEntry)
                 .map(release -> Finding.yes("broker version", "Kafka " + release.getValue()))
                 .orElseGet(() -> Finding.unknown(
                         "broker version", "not reported, as by Kafka with ZooKeeper and by other implementations", ""));
@@ -38,7 +39,8 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
         if (hasStreamsProtocol()) {
             return Finding.yes(subject, "applications can use group.protocol=streams");
         }
-        String fix = has(ApiKeys.STREAMS_GROUP_HEARTBEAT)
+        // Kafka 4.1 has the protocol as early access, which is not for production.
+        String fix = has(ApiKeys.STREAMS_GROUP_HEARTBEAT) && supportedLevel().orElse(0) >= METADATA_LEVEL_4_2
                 ? "kafka-features.sh upgrade --feature streams.version=1"
                 : "upgrade the brokers to Kafka 4.2 or newer";
         return Finding.no(subject, "applications can only use the classic protocol", fix)
@@ -82,6 +84,11 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
                                 + TopologyChangeSettings.MIN_BROKER_VERSION_NAME + " to "
                                 + GroupReset.FIRST_SAFE_RELEASE)
                 .requiredIf(changes.isEnabled());
+    }
+
+    private Optional<Integer> supportedLevel() {
+        return Optional.ofNullable(broker.supportedFeatures().find(METADATA_VERSION))
+                .map(feature -> (int) feature.maxVersion());
     }
 
     private boolean hasStreamsProtocol() {

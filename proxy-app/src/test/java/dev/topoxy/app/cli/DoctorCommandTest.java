@@ -12,8 +12,11 @@ import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorCommandTest {
 
@@ -43,17 +46,39 @@ class DoctorCommandTest {
                 .isEmpty();
     }
 
-    private static List<String> failuresOn42(String settings) throws Exception {
-        ClusterConfig cluster = new ConfigLoader(Path.of(""), Map.of())
+    @ParameterizedTest
+    @CsvSource({"27, upgrade the brokers to Kafka 4.2", "29, streams.version=1"})
+    void the_streams_protocol_is_only_recommended_for_brokers_on_which_it_is_fit_for_production(short level, String fix)
+            throws Exception {
+        ApiVersionsResponseData broker = withStreamsApi();
+        broker.supportedFeatures()
+                .add(new SupportedFeatureKey().setName("metadata.version").setMaxVersion(level));
+
+        assertThat(new FeatureChecks(cluster("name: main"), broker).findings())
+                .filteredOn(finding -> finding.subject().equals("streams protocol"))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.fix()).contains(fix));
+    }
+
+    private static ClusterConfig cluster(String settings) throws Exception {
+        return new ConfigLoader(Path.of(""), Map.of())
                 .fromText("test", "clusters: [{bootstrap.servers: 'b:9092', " + settings + "}]")
                 .clusters()
                 .get(0);
+    }
+
+    private static ApiVersionsResponseData withStreamsApi() {
         var broker = new ApiVersionsResponseData();
         broker.apiKeys().add(new ApiVersion().setApiKey(ApiKeys.STREAMS_GROUP_HEARTBEAT.id));
+        return broker;
+    }
+
+    private static List<String> failuresOn42(String settings) throws Exception {
+        ApiVersionsResponseData broker = withStreamsApi();
         Map.of("streams.version", 1, "metadata.version", 29)
                 .forEach((name, level) -> broker.finalizedFeatures()
                         .add(new FinalizedFeatureKey().setName(name).setMaxVersionLevel(level.shortValue())));
-        return new FeatureChecks(cluster, broker)
+        return new FeatureChecks(cluster(settings), broker)
                 .findings().stream()
                         .filter(Finding::isFailure)
                         .map(Finding::subject)
