@@ -406,7 +406,8 @@ final class TrackedOffsets {
                         each.view(rhythm, progress.getOrDefault(each.reader().member(), Uptime.NEVER), now))
                 .toList();
         boolean known = partitions.stream().allMatch(each -> each.backlog().isPresent());
-        if (known) {
+        // Values stay current for a while after a refusal, and the question is not repeated before they expire.
+        if (known && partitions().allMatch(each -> each.mayAsk(now.millis()))) {
             refusal = null;
         }
         long elsewhereAt = partitions()

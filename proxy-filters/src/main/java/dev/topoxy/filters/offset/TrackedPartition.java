@@ -274,7 +274,7 @@ final class TrackedPartition {
 
     /** Returns whether the brokers must be asked for the committed offset, because commits may have been missed. */
     boolean needsCommit(CommitRhythm rhythm, long now) {
-        return now >= askAfter
+        return mayAsk(now)
                 && (commitSeenAt == Uptime.NEVER
                         || pace.stalledMs() > rhythm.interval() + OffsetTracker.TICK_MS
                         || (!reader.isMember() && now - commitSeenAt >= SETTLE_MS + FRESH_MS));
@@ -282,12 +282,16 @@ final class TrackedPartition {
 
     /** Returns whether the brokers must be asked for the end, because no fetch has reported it. */
     boolean needsEnd(long now) {
-        return now >= askAfter && now - Math.max(log.knownAt(), reader.confirmedAt()) >= FRESH_MS;
+        return mayAsk(now) && now - Math.max(log.knownAt(), reader.confirmedAt()) >= FRESH_MS;
     }
 
     /** Returns whether records wait that retention could delete unseen. */
     boolean needsStart(long now) {
-        return now >= askAfter && !reader.isFetching(now) && isCommitted() && position.offset() < log.end();
+        return mayAsk(now) && !reader.isFetching(now) && isCommitted() && position.offset() < log.end();
+    }
+
+    boolean mayAsk(long now) {
+        return now >= askAfter;
     }
 
     void askAfter(long time) {
