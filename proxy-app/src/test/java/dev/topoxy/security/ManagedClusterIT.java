@@ -10,11 +10,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
+import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.docs.ExampleKind;
+import dev.topoxy.filters.offset.AdminConnection;
+import dev.topoxy.filters.offset.AdminQueries;
+import dev.topoxy.filters.offset.BrokerQueries.Bound;
+import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SelfSigned;
@@ -29,19 +35,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes a new user's steps with a cluster that has TLS, logins, ACLs and a policy for topics. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ManagedClusterIT {
 
     private static final String POLICY = "dev.topoxy.testplugin.ManagedTopicPolicy";
@@ -65,6 +87,8 @@ class ManagedClusterIT {
                 .withSasl(BrokerSasl.withAdmin()
                         .withPlainUser("topoxy", "topoxy-s3cret")
                         .withPlainUser("nobody", "topoxy-s3cret")
+                        .withPlainUser("watcher", "topoxy-s3cret")
+                        .withPlainUser("auditor", "topoxy-s3cret")
                         .withPlainUser("orders", "orders-s3cret"))
                 .withProperty("create.topic.policy.class.name", POLICY)
                 .withProperty(
@@ -81,6 +105,10 @@ class ManagedClusterIT {
                             Grant.onGroup(DESCRIBE, APPLICATION)));
             Grant.createAcls(
                     admin, "orders", List.of(Grant.onGroup(READ, APPLICATION), Grant.onTopics(ALL, APPLICATION)));
+            Grant.createAcls(
+                    admin,
+                    "watcher",
+                    List.of(Grant.onGroups(DESCRIBE, "watched"), Grant.onTopics(DESCRIBE, "watched")));
         }
         properties = """
             bootstrap.servers=%s
@@ -99,8 +127,18 @@ class ManagedClusterIT {
         cluster.close();
     }
 
+    private static Path file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "client", ".properties"), text);
+    }
+
+    private static List<String> loginAs(String user, String... options) throws IOException {
+        Path file = file(properties.replace("username='topoxy'", "username='" + user + "'"));
+        return Stream.concat(Stream.of("--command-config", file.toString()), Stream.of(options))
+                .toList();
+    }
+
     private static List<String> options(String text, String listen) throws IOException {
-        Path file = Files.writeString(Files.createTempFile(directory, "client", ".properties"), text);
+        Path file = file(text);
         List<String> documented = ExampleKind.MANAGED_CLUSTER.texts().stream()
                 .map(command -> command.substring(command.indexOf("--")).strip())
                 .distinct()
@@ -129,7 +167,9 @@ class ManagedClusterIT {
         return screen.replaceAll(" +", " ");
     }
 
+    /** Runs first, while the cluster has no topics. */
     @Test
+    @Order(1)
     void one_command_leads_from_a_client_properties_to_a_live_application() throws Exception {
         String listen = freeAddress();
         List<String> options = new ArrayList<>(options(properties, listen));
@@ -163,7 +203,7 @@ class ManagedClusterIT {
                 StreamsApp application = StreamsApp.start(setup)) {
             String api = "http://" + adminAddress + "/api/v1/clusters";
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(() -> {
-                JsonNode shown = new ObjectMapper().readTree(get(api + "/main/applications/" + APPLICATION));
+                JsonNode shown = json(api + "/main/applications/" + APPLICATION);
                 assertThat(shown.path("members")).isNotEmpty();
                 assertThat(shown.at("/version/number").asInt()).isPositive();
                 assertThat(shown.hasNonNull("noMetrics")).as(shown.toString()).isFalse();
@@ -182,6 +222,113 @@ class ManagedClusterIT {
                     .contains("security.protocol=SASL_PLAINTEXT, and log in with their own credentials")
                     .doesNotContain(SECRETS);
         }
+    }
+
+    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", cluster.bootstrap(KafkaBroker.INTERNAL));
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    private static void send(KafkaProducer<String, String> producer, int records, String... topics) {
+        for (String topic : topics) {
+            for (int i = 0; i < records; i++) {
+                var unused = producer.send(new ProducerRecord<>(topic, "record"));
+            }
+        }
+        producer.flush();
+    }
+
+    /** Asks as the proxy does, which would first wait 45 s for the transaction to end. */
+    @Test
+    void an_open_transaction_is_only_named_with_read_on_its_topic_and_describe_on_its_id() throws Exception {
+        Map<TopicPartition, Long> open = new HashMap<>();
+        for (String topic : List.of("watched-open", "watched-unreadable", "watched-foreign")) {
+            cluster.createTopics(1, topic);
+            open.put(new TopicPartition(topic, 0), 0L);
+        }
+        try (Admin admin = cluster.admin()) {
+            var id = new ResourcePattern(ResourceType.TRANSACTIONAL_ID, "importer", PatternType.LITERAL);
+            Grant.createAcls(
+                    admin,
+                    "watcher",
+                    List.of(
+                            Grant.onTopic(READ, "watched-open"),
+                            Grant.onTopic(READ, "watched-foreign"),
+                            new Grant(id, DESCRIBE, AclPermissionType.ALLOW, false)));
+        }
+        String yaml =
+                "clusters: [{upstream.command.config: '" + loginAs("watcher").get(1) + "'}]";
+        KafkaAccess access = new ConfigLoader(directory, Map.of())
+                .fromText("test", yaml)
+                .clusters()
+                .get(0)
+                .access();
+        try (var importer = producer(Map.of("transactional.id", "importer", "transaction.timeout.ms", 600_000));
+                var foreign = producer(Map.of("transactional.id", "foreign", "transaction.timeout.ms", 600_000));
+                AdminConnection connection = new AdminConnection("main", System::nanoTime)) {
+            for (var producer : List.of(importer, foreign)) {
+                producer.initTransactions();
+                producer.beginTransaction();
+            }
+            send(importer, 1, "watched-open", "watched-unreadable");
+            send(foreign, 1, "watched-foreign");
+            connection.configure(Optional.of(access));
+            AdminQueries queries = new AdminQueries(connection);
+
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(queries.offsets(open.keySet(), Bound.LAST_STABLE).values())
+                        .isEqualTo(open);
+                assertThat(queries.transactions(open))
+                        .isEqualTo(Map.of(new TopicPartition("watched-open", 0), "importer"));
+            });
+            assertThat(queries.whyUnavailable()).isEmpty();
+        }
+    }
+
+    @Test
+    void doctor_fails_if_discovery_lacks_a_login_or_the_right_to_one_of_the_listed_groups() throws Exception {
+        cluster.createTopics(1, "audited");
+        try (Admin admin = cluster.admin()) {
+            for (String group : List.of("audited", "unaudited")) {
+                admin.alterConsumerGroupOffsets(
+                                group, Map.of(new TopicPartition("audited", 0), new OffsetAndMetadata(0)))
+                        .all()
+                        .get();
+            }
+            var all = new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
+            Grant.createAcls(
+                    admin,
+                    "auditor",
+                    List.of(
+                            new Grant(all, DESCRIBE, AclPermissionType.ALLOW, false),
+                            Grant.onTopic(DESCRIBE, "audited"),
+                            Grant.onGroup(DESCRIBE, "*"),
+                            Grant.onGroup(DESCRIBE, "unaudited").denied()));
+        }
+
+        assertThat(doctor(loginAs("auditor", "--listen", freeAddress())))
+                .contains("may not read the offsets of 1 of")
+                .endsWith("exit 0");
+        assertThat(doctor(loginAs("auditor", "--listen", freeAddress(), "--discover")))
+                .endsWith("exit 1");
+        String withoutLogin = file(properties.replace("SASL_SSL", "SSL").replace("sasl.", "#"))
+                .toString();
+        assertThat(doctor(List.of("--command-config", withoutLogin, "--listen", freeAddress(), "--discover")))
+                .contains("Topoxy has no login of its own")
+                .endsWith("exit 1");
+    }
+
+    @Test
+    void doctor_checks_no_listener_of_a_viewer() throws IOException {
+        assertThat(doctor(loginAs("topoxy", "--mode", "viewer")))
+                .contains("yes broker addresses")
+                .doesNotContain("proxy address")
+                .endsWith("exit 0");
+    }
+
+    private static JsonNode json(String url) throws IOException {
+        return new ObjectMapper().readTree(get(url));
     }
 
     private static String get(String url) throws IOException {

@@ -24,11 +24,11 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Asks the brokers with Kafka's admin client. */
-final class AdminQueries implements BrokerQueries {
+public final class AdminQueries implements BrokerQueries {
 
     private final AdminConnection connection;
 
-    AdminQueries(AdminConnection connection) {
+    public AdminQueries(AdminConnection connection) {
         this.connection = connection;
     }
 
