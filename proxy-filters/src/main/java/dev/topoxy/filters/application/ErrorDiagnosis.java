@@ -1,5 +1,6 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
@@ -185,8 +186,9 @@ final class ErrorDiagnosis {
                         application.offsets().lastCommit())
                 .flatMap(Optional::stream)
                 .anyMatch(last.time()::isBefore);
-        List<Transactions.Abort> unresolved =
-                series.stream().filter(abort -> !abort.committedSince()).toList();
+        List<Transactions.Abort> unresolved = series.stream()
+                .filter(abort -> abort.equals(last) || !(abort.committedSince() || hasMovedOnSince(abort.time())))
+                .toList();
         Duration length = Duration.between(unresolved.get(0).time(), last.time());
         if (!othersCommit) {
             return hasPassed(NEXT_COMMIT, unresolved.get(0).time());
@@ -195,6 +197,17 @@ final class ErrorDiagnosis {
         return length.toMillis() >= last.timeoutMillis()
                 && !hasPassed(
                         length.dividedBy(Math.max(1, unresolved.size() - 1)).plusSeconds(10), last.time());
+    }
+
+    /** Returns whether no partition has stood still since a time. A producer that was closed then never commits again. */
+    private boolean hasMovedOnSince(Instant time) {
+        List<PartitionOffsets> partitions = application.offsets().partitions();
+        return !partitions.isEmpty()
+                && partitions.stream()
+                        .allMatch(each -> each.lag().orElse(1) == 0
+                                || each.commit()
+                                        .filter(commit -> commit.since().isAfter(time))
+                                        .isPresent());
     }
 
     private Stream<Problem> throttling() {

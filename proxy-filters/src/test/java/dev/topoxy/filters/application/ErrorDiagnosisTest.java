@@ -23,6 +23,7 @@ import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.Operation;
+import dev.topoxy.filters.traffic.Transactions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -288,6 +289,28 @@ class ErrorDiagnosisTest {
         assertThat(scene.errors("shop").transactions().aborts()).hasSize(3);
         commit();
         assertQuiet();
+    }
+
+    /** As seen when a sidecar restarted four minutes after a rolling restart. */
+    @Test
+    void a_timeout_of_a_closed_producer_is_over_when_all_partitions_have_moved_on() {
+        Instant now = scene.instant();
+        List<Transactions.Abort> aborts = List.of(
+                new Transactions.Abort("closed", "shop-1", now.minusSeconds(250), 10_000, false),
+                new Transactions.Abort("running", "shop-2", now.minusSeconds(6), 10_000, false));
+        GroupErrors errors = new GroupErrors(
+                List.of(),
+                List.of(),
+                new Transactions(0, Optional.empty(), aborts),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
+
+        offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, now.minusSeconds(40), now));
+        assertThat(problems(errors)).isEmpty();
+
+        offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, now.minusSeconds(270), now));
+        assertThat(problems(errors)).map(Problem::title).containsExactly("2 transactions timed out");
     }
 
     @Test
