@@ -91,10 +91,12 @@ public final class ClusterOffsets {
     GroupOffsets find(String group) {
         List<GroupOffsets> parts = new ArrayList<>(shared.current(group));
         tracker.find(group).ifPresent(parts::add);
-        for (Snapshot<GroupOffsets> orphan : orphans(group, GroupOffsets.of(parts))) {
-            parts.add(orphan.value().unwatchedSince(timeOf(orphan), tracker.whyNoQueries()));
+        GroupOffsets followed = GroupOffsets.of(parts);
+        List<GroupOffsets> all = new ArrayList<>(List.of(followed));
+        for (Snapshot<GroupOffsets> orphan : orphans(group, followed)) {
+            all.add(orphan.value().unwatchedSince(timeOf(orphan), tracker.whyNoQueries()));
         }
-        return GroupOffsets.of(parts).after(shared.all(group));
+        return GroupOffsets.of(all).after(shared.all(group));
     }
 
     /** Returns the partitions of proxies that are gone, as far as they still belong to the group and nobody follows them. */

@@ -2,6 +2,7 @@ package dev.topoxy.filters.offset;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,9 @@ public record GroupOffsets(
         Optional<String> whyUnknown) {
 
     private static final Comparator<PartitionOffsets> BY_NAME =
-            Comparator.comparing(PartitionOffsets::topic).thenComparingInt(PartitionOffsets::partition);
+            (one, other) -> one.topic().equals(other.topic())
+                    ? Integer.compare(one.partition(), other.partition())
+                    : one.topic().compareTo(other.topic());
 
     /** A group of which no offsets are known. */
     public static final GroupOffsets NONE =
@@ -51,6 +54,9 @@ public record GroupOffsets(
 
     /** Combines what several proxies have seen. For each partition, the one that has its member or had it last counts. */
     public static GroupOffsets of(List<GroupOffsets> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
         Comparator<PartitionOffsets> authority = Comparator.comparing((PartitionOffsets each) ->
                         each.member().isPresent() || each.backlog().isPresent())
                 .thenComparing(PartitionOffsets::readAt);
@@ -82,6 +88,9 @@ public record GroupOffsets(
      * know for how long the group has stood still.
      */
     public GroupOffsets after(List<GroupOffsets> earlier) {
+        if (earlier.isEmpty()) {
+            return this;
+        }
         Map<TopicPartition, PartitionOffsets> continued = new HashMap<>();
         partitions.forEach(each -> continued.put(each.name(), each));
         earlier.forEach(part -> part.partitions.forEach(
@@ -98,14 +107,11 @@ public record GroupOffsets(
 
     /** Returns the same group with only some of its partitions. */
     public GroupOffsets only(Predicate<PartitionOffsets> condition) {
-        return new GroupOffsets(
-                partitions.stream().filter(condition).toList(),
-                outputs,
-                lastCommit,
-                commitInterval,
-                runsElsewhere,
-                incomplete,
-                whyUnknown);
+        List<PartitionOffsets> matching = new ArrayList<>(partitions);
+        if (!matching.removeIf(condition.negate())) {
+            return this;
+        }
+        return new GroupOffsets(matching, outputs, lastCommit, commitInterval, runsElsewhere, incomplete, whyUnknown);
     }
 
     /** Returns what remains true of a snapshot whose proxy has been gone since a time. */

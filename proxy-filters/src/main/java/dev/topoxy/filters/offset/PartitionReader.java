@@ -5,6 +5,7 @@ import dev.topoxy.filters.group.Tasks;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,10 @@ final class PartitionReader {
 
     boolean isMember() {
         return memberId != null;
+    }
+
+    boolean isMember(String member) {
+        return member.equals(memberId);
     }
 
     boolean hasStarted() {
@@ -109,20 +114,29 @@ final class PartitionReader {
     }
 
     /** Finds the member that has the partition now. Returns whether it is another one, or none any longer. */
-    boolean match(String topic, int partition, List<Member> members, long now) {
-        String found = members.stream()
-                .filter(member -> owns(member, topic, partition, now))
-                .max(Comparator.comparing(this::hasClient)
-                        .thenComparing(member -> member.id().equals(memberId))
-                        .thenComparing(Member::lastSeen))
-                .map(Member::id)
-                .orElse(null);
+    boolean match(TopicPartition partition, List<Member> candidates, long now) {
+        Member best = null;
+        for (Member member : candidates) {
+            if (owns(member, partition.topic(), partition.partition(), now)
+                    && (best == null || isLikelier(member, best))) {
+                best = member;
+            }
+        }
+        String found = best == null ? null : best.id();
         if (found == null ? memberId == null : found.equals(memberId)) {
             return false;
         }
         memberId = found;
         started = found != null && isFetching(now);
         return true;
+    }
+
+    private boolean isLikelier(Member one, Member other) {
+        return Comparator.comparing(this::hasClient)
+                        .thenComparing(member -> isMember(member.id()))
+                        .thenComparing(Member::lastSeen)
+                        .compare(one, other)
+                > 0;
     }
 
     private boolean owns(Member member, String topic, int partition, long now) {

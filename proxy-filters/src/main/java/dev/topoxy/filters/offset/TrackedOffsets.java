@@ -8,12 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,21 +28,17 @@ final class TrackedOffsets {
     /** Time after which a member that neither fetches nor commits must have been stuck before this proxy saw it. */
     private static final long SILENT_MS = 30_000;
 
-    /** Several heartbeats of any protocol. */
-    private static final Duration ALIVE = Duration.ofSeconds(20);
-
     private static final long MEMBERS_CURRENT_MS = 30_000;
 
     /** Measuring visits every partition, so a larger group waits for the next tick unless it has grown by an eighth. */
     private static final int ALWAYS_MEASURED = 100;
 
-    private final Map<String, List<TrackedPartition>> topics = new HashMap<>();
+    private final PartitionTable partitions;
     private final CommitRhythm rhythm = new CommitRhythm();
     private final Outputs outputs;
     private final int maxPartitions;
     private final long createdAt;
-    private int size;
-    private boolean incomplete;
+
     private boolean grown = true;
 
     /** The number of read and written partitions at the last measurement, or 0 if there was none since the last tick. */
@@ -69,56 +62,24 @@ final class TrackedOffsets {
     TrackedOffsets(int maxPartitions, long now) {
         this.maxPartitions = maxPartitions;
         this.createdAt = now;
+        this.partitions = new PartitionTable(maxPartitions);
         this.outputs = new Outputs(maxPartitions);
     }
 
     /** Returns a partition if it is known. Allocates nothing. */
     @Nullable
     TrackedPartition find(String topic, int number) {
-        List<TrackedPartition> partitions = topics.get(topic);
-        if (partitions == null) {
-            return null;
-        }
-        int index = indexOf(partitions, number);
-        return index < 0 ? null : partitions.get(index);
-    }
-
-    private static int indexOf(List<TrackedPartition> partitions, int number) {
-        int low = 0;
-        int high = partitions.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            int found = partitions.get(middle).name().partition();
-            if (found == number) {
-                return middle;
-            } else if (found < number) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return -low - 1;
+        return partitions.find(topic, number);
     }
 
     /** Returns a partition, which is added if necessary. Returns null if the group has too many. */
     @Nullable
     TrackedPartition add(String topic, int number) {
         TrackedPartition partition = find(topic, number);
-        if (partition != null) {
-            return partition;
+        if (partition == null) {
+            partition = partitions.add(topic, number);
+            grown |= partition != null;
         }
-        if (number < 0 || !Topic.isValid(topic)) {
-            return null;
-        }
-        if (size == maxPartitions) {
-            incomplete = true;
-            return null;
-        }
-        partition = new TrackedPartition(new TopicPartition(topic, number));
-        List<TrackedPartition> partitions = topics.computeIfAbsent(topic, first -> new ArrayList<>());
-        partitions.add(-indexOf(partitions, number) - 1, partition);
-        size++;
-        grown = true;
         return partition;
     }
 
@@ -133,24 +94,19 @@ final class TrackedOffsets {
 
     /** Returns whether members read a topic through this proxy, or are about to. */
     boolean readsHere(String topic) {
-        return (hasMembers || !hadMembers) && topics.containsKey(topic);
+        return (hasMembers || !hadMembers) && partitions.hasTopic(topic);
     }
 
     Stream<TrackedPartition> partitions() {
-        return topics.values().stream().flatMap(List::stream);
+        return partitions.stream();
     }
 
     void removeIf(Predicate<TrackedPartition> condition) {
-        topics.values().forEach(partitions -> partitions.removeIf(condition));
-        topics.values().removeIf(List::isEmpty);
-        int left = (int) partitions().count();
-        grown |= left != size;
-        incomplete &= left == size;
-        size = left;
+        grown |= partitions.removeIf(condition);
     }
 
     boolean isEmpty() {
-        return size == 0;
+        return partitions.isEmpty();
     }
 
     void markGrown() {
@@ -159,7 +115,7 @@ final class TrackedOffsets {
 
     /** Returns true once after the size in memory may have changed. */
     boolean takeGrowth() {
-        int count = size + maxPartitions - outputs.room();
+        int count = partitions.size() + maxPartitions - outputs.room();
         if (!grown || (measured > ALWAYS_MEASURED && count < measured + measured / 8)) {
             return false;
         }
@@ -245,13 +201,13 @@ final class TrackedOffsets {
     }
 
     void left(String memberId, long now) {
-        partitions()
-                .filter(each -> each.reader().member().filter(memberId::equals).isPresent())
-                .forEach(each -> {
-                    each.log().confirm(each.reader().confirmedAt());
-                    each.reader().release();
-                    each.changeMember(now);
-                });
+        for (TrackedPartition each : partitions) {
+            if (each.reader().isMember(memberId)) {
+                each.log().confirm(each.reader().confirmedAt());
+                each.reader().release();
+                each.changeMember(now);
+            }
+        }
     }
 
     /** Takes over for how long partitions have stood still, from a proxy that saw them at the same offsets earlier. */
@@ -281,62 +237,35 @@ final class TrackedOffsets {
         long now = time.millis();
         hasMembers = !members.isEmpty();
         hadMembers |= hasMembers;
-        assignmentsKnown = size > 0
+        assignmentsKnown = !isEmpty()
                 && hasMembers
                 && members.stream().allMatch(member -> member.partitions().isPresent());
         commits |= members.stream().anyMatch(member -> member.tasks().isPresent());
-        match(members, now);
-        Set<String> alive = members.stream()
-                .filter(member -> member.lastSeen().plus(ALIVE).isAfter(time.wall()))
-                .map(Member::id)
-                .collect(Collectors.toSet());
-        Predicate<TrackedPartition> isAlive =
-                each -> each.reader().member().filter(alive::contains).isPresent();
-        boolean runs = now - runsElsewhereAt < MEMBERS_CURRENT_MS
-                || partitions().anyMatch(each -> each.reader().hasStarted() && isAlive.test(each));
-        partitions().forEach(each -> each.tick(rhythm, isAlive.test(each), runs, elapsed, now));
+        MemberIndex index = new MemberIndex(members, partitions, time.wall());
+        boolean runs = now - runsElsewhereAt < MEMBERS_CURRENT_MS;
+        for (TrackedPartition each : partitions) {
+            if (each.reader().match(each.name(), index.candidates(each), now)) {
+                grown = true;
+                each.changeMember(now);
+            }
+            runs |= each.reader().hasStarted() && index.isAlive(each);
+        }
+        for (TrackedPartition each : partitions) {
+            each.tick(rhythm, index.isAlive(each), runs, elapsed, now);
+        }
+        dropReleased(now);
+        outputs.tick(now);
+        measured = 0;
+        listed |= !isEmpty() || (hasMembers && members.stream().allMatch(TrackedOffsets::isSpare));
+    }
+
+    private void dropReleased(long now) {
         boolean anyCommitted = partitions().anyMatch(TrackedPartition::isCommitted);
         long keepUncommitted = commits ? UNCOMMITTED_MS : PartitionLog.CURRENT_MS;
         removeIf(each -> !each.reader().isMember()
                 && (each.releasedMs() >= RELEASED_MS
                         || (hasMembers && each.hasMovedAway())
                         || (!anyCommitted && now - each.reader().readAt() > keepUncommitted)));
-        outputs.tick(now);
-        measured = 0;
-        listed |= size > 0 || (hasMembers && members.stream().allMatch(TrackedOffsets::isSpare));
-    }
-
-    /** Finds the member of each partition. Event loops wait for the monitor, so it does not try all pairs. */
-    private void match(List<Member> members, long now) {
-        Map<TopicPartition, List<Member>> owners = new HashMap<>();
-        Map<String, List<Member>> byId = new HashMap<>();
-        for (Member member : members) {
-            if (member.partitions().isPresent()) {
-                addOwner(member, member.partitions().get().byTopic(), owners);
-            } else {
-                byId.computeIfAbsent(member.id(), first -> new ArrayList<>()).add(member);
-                byId.computeIfAbsent(member.clientId(), first -> new ArrayList<>())
-                        .add(member);
-            }
-        }
-        partitions().forEach(each -> {
-            List<Member> candidates = new ArrayList<>(owners.getOrDefault(each.name(), List.of()));
-            each.reader().member().map(byId::get).ifPresent(candidates::addAll);
-            each.reader().client().map(byId::get).ifPresent(candidates::addAll);
-            if (each.reader().match(each.name().topic(), each.name().partition(), candidates, now)) {
-                grown = true;
-                each.changeMember(now);
-            }
-        });
-    }
-
-    private void addOwner(Member member, Map<String, List<Integer>> owned, Map<TopicPartition, List<Member>> owners) {
-        owned.forEach((topic, numbers) -> numbers.forEach(number -> {
-            TrackedPartition known = find(topic, number);
-            if (known != null) {
-                owners.computeIfAbsent(known.name(), first -> new ArrayList<>()).add(member);
-            }
-        }));
     }
 
     /** Returns whether a member is known to have nothing to read. */
@@ -349,7 +278,7 @@ final class TrackedOffsets {
 
     /** Returns whether only the brokers can tell which partitions the group reads. */
     boolean needsListing(long now) {
-        return !listed && size == 0 && now - createdAt >= SILENT_MS;
+        return !listed && isEmpty() && now - createdAt >= SILENT_MS;
     }
 
     void markListed() {
@@ -398,24 +327,28 @@ final class TrackedOffsets {
      * @param whyNoQueries why the brokers cannot be asked at all
      */
     GroupOffsets view(Optional<String> whyNoQueries, Uptime now) {
-        Map<Optional<String>, Long> progress = partitions()
-                .collect(Collectors.toMap(
-                        each -> each.reader().member(), each -> each.pace().progressAt(), Math::max));
-        List<PartitionOffsets> partitions = partitions()
-                .map(each ->
-                        each.view(rhythm, progress.getOrDefault(each.reader().member(), Uptime.NEVER), now))
-                .toList();
-        boolean known = partitions.stream().allMatch(each -> each.backlog().isPresent());
+        Map<Optional<String>, Long> progress = new HashMap<>();
+        long elsewhereAt = membersElsewhereAt;
+        for (TrackedPartition each : partitions) {
+            long progressAt = each.pace().progressAt();
+            progress.merge(each.reader().member(), progressAt, Math::max);
+            elsewhereAt = each.hasMovedAway() ? Math.max(elsewhereAt, progressAt) : elsewhereAt;
+        }
+        List<PartitionOffsets> views = new ArrayList<>(partitions.size());
+        boolean known = true;
+        for (TrackedPartition each : partitions) {
+            PartitionOffsets view =
+                    each.view(rhythm, progress.getOrDefault(each.reader().member(), Uptime.NEVER), now);
+            views.add(view);
+            known &= view.backlog().isPresent();
+        }
         // Values stay current for a while after a refusal, and the question is not repeated before they expire.
-        if (known && partitions().allMatch(each -> each.mayAsk(now.millis()))) {
+        if (known && refusal != null && partitions().allMatch(each -> each.mayAsk(now.millis()))) {
             refusal = null;
         }
-        long elsewhereAt = partitions()
-                .filter(TrackedPartition::hasMovedAway)
-                .mapToLong(each -> each.pace().progressAt())
-                .reduce(membersElsewhereAt, Math::max);
+        boolean incomplete = partitions.hasOverflowed();
         return new GroupOffsets(
-                partitions,
+                views,
                 outputs.view(now.millis()),
                 lastCommit == Uptime.NEVER ? Optional.empty() : Optional.of(now.toInstant(lastCommit)),
                 Duration.ofMillis(rhythm.interval()),
