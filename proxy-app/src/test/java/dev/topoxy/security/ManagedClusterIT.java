@@ -16,6 +16,7 @@ import dev.topoxy.filters.offset.AdminConnection;
 import dev.topoxy.filters.offset.AdminQueries;
 import dev.topoxy.filters.offset.BrokerQueries.Bound;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -51,6 +53,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,6 +227,75 @@ class ManagedClusterIT {
         }
     }
 
+    @Test
+    void describe_on_groups_and_topics_is_enough_for_lag_and_discovery_and_a_missing_right_is_named() throws Exception {
+        String listen = freeAddress();
+        String admin = "127.0.0.1:" + FreePorts.consecutive(1);
+        String api = "http://" + admin + "/api/v1/clusters/main/applications";
+        List<String> options = loginAs("watcher", "--discover", "--listen", listen, "--admin-listen", admin);
+        Path log = Workspace.target("logs").resolve("managed-cluster-queries.log");
+        List<StreamsApp> direct = new ArrayList<>();
+        try {
+            for (String protocol : List.of("classic", "streams")) {
+                direct.add(startWithoutProxy("watched-" + protocol, protocol, "watched-" + protocol + "-"));
+                direct.add(startWithoutProxy("watched-blind-" + protocol, protocol, "hidden-" + protocol + "-"));
+            }
+            direct.forEach(StreamsApp::awaitRunning);
+            direct.stream()
+                    .filter(each -> !each.setup().applicationId().contains("blind"))
+                    .forEach(each -> each.produce(10));
+            cluster.createTopics(1, "watched-input", "hidden-input");
+            try (ProxyProcess proxy = ProxyProcess.start(options, Map.of("TOPOXY_LOG_LEVEL", "DEBUG"), listen, log);
+                    var producer = producer(Map.of())) {
+                send(producer, 10, "watched-input", "hidden-input");
+                consumeAndStop(listen, "watched-reader", "watched-input");
+                consumeAndStop(listen, "hidden-reader", "watched-input");
+                consumeAndStop(listen, "watched-blind-reader", "hidden-input");
+                send(producer, 25, "watched-input", "hidden-input");
+
+                await().atMost(Duration.ofMinutes(2))
+                        .pollInterval(Duration.ofMillis(500))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> {
+                            assertThat(json(api + "/watched-reader").path("lag").asLong())
+                                    .isEqualTo(25);
+                            assertLagUnknown(json(api + "/hidden-reader"), "DESCRIBE the group");
+                            assertLagUnknown(json(api + "/watched-blind-reader"), "DESCRIBE the topic hidden-input");
+                            for (String discovered : List.of("watched-classic", "watched-streams")) {
+                                JsonNode shown = json(api + "/" + discovered);
+                                assertThat(shown.has("discovered")).isTrue();
+                                assertThat(shown.at("/members/0/active")).isNotEmpty();
+                                assertThat(shown.path("lag").asLong(-1)).isZero();
+                            }
+                            assertLagUnknown(json(api + "/watched-blind-classic"), "DESCRIBE the group and its topics");
+                            // Brokers do not describe a streams group to a user who may not describe all its topics.
+                            assertThat(get(api))
+                                    .contains("may not describe some groups")
+                                    .doesNotContain("watched-blind-streams");
+                        });
+                assertThat(get(api) + Files.readString(proxy.jvm().log())).doesNotContain(SECRETS);
+                assertThat(doctor(options)).contains("yes own queries").endsWith("exit 0");
+            }
+        } finally {
+            direct.forEach(StreamsApp::close);
+        }
+    }
+
+    private static void assertLagUnknown(JsonNode application, String fix) {
+        assertThat(application.hasNonNull("lag")).as(application.toString()).isFalse();
+        assertThat(application.at("/lagUnknown/reason").asText())
+                .as(application.toString())
+                .contains(fix);
+    }
+
+    private static StreamsApp startWithoutProxy(String id, String protocol, String topicPrefix) {
+        StreamsApp.Setup setup = StreamsApp.Setup.of(cluster.bootstrap(KafkaBroker.INTERNAL), id)
+                .withTopics(Topologies.Topics.withPrefix(topicPrefix))
+                .withSetting("group.protocol", protocol);
+        cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
+        return StreamsApp.startWithoutWaiting(setup);
+    }
+
     private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
         all.put("bootstrap.servers", cluster.bootstrap(KafkaBroker.INTERNAL));
@@ -237,6 +309,21 @@ class ManagedClusterIT {
             }
         }
         producer.flush();
+    }
+
+    /** Reads the first ten records through the proxy, and commits them. */
+    private static void consumeAndStop(String proxy, String group, String topic) {
+        Map<String, Object> settings = new HashMap<>(BrokerSasl.plainClient("admin", "admin-secret"));
+        settings.putAll(Map.of("bootstrap.servers", proxy, "group.id", group, "auto.offset.reset", "earliest"));
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(topic));
+            List<Object> received = new ArrayList<>();
+            await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(received::add);
+                return received.size() == 10;
+            });
+            consumer.commitSync();
+        }
     }
 
     /** Asks as the proxy does, which would first wait 45 s for the transaction to end. */

@@ -134,6 +134,18 @@ class LagTest {
     }
 
     @Test
+    void a_denial_that_comes_while_the_lag_is_still_known_explains_it_later() {
+        world.denied = true;
+        running().stop();
+        world.run(
+                120,
+                () -> assertThat(offsets().lag().isPresent()
+                                || offsets().whyUnknown().isPresent())
+                        .isTrue());
+        assertThat(offsets().whyUnknown().orElseThrow()).contains("DESCRIBE the group");
+    }
+
+    @Test
     void markers_and_aborted_records_at_the_end_are_no_lag() {
         world.log(0).append(5);
         world.log(0).transaction(10, true);
