@@ -30,6 +30,9 @@ final class TrackedOffsets {
 
     private static final long MEMBERS_CURRENT_MS = 30_000;
 
+    /** Time that a starting group gets for its first fetches. Asking earlier would cost each sidecar an admin client. */
+    private static final long STARTING_MS = 20_000;
+
     /** Measuring visits every partition, so a larger group waits for the next tick unless it has grown by an eighth. */
     private static final int ALWAYS_MEASURED = 100;
 
@@ -287,6 +290,11 @@ final class TrackedOffsets {
 
     /** Returns the number of partitions about which the brokers must be asked. */
     long questions(long now) {
+        if (hasMembers
+                && now - createdAt < STARTING_MS
+                && partitions().anyMatch(each -> each.log().end() < 0)) {
+            return 0;
+        }
         return needsListing(now)
                 ? 1
                 : partitions()

@@ -67,6 +67,17 @@ class LagTest {
     }
 
     @Test
+    void the_brokers_are_only_asked_about_a_starting_application_if_it_does_not_fetch_soon() {
+        world.input(10);
+        world.start(0, 1).blocked = true;
+        world.run(15);
+        assertThat(world.queries).isZero();
+
+        world.run(15);
+        assertThat(world.queries).isPositive();
+    }
+
+    @Test
     void a_quiet_fetch_session_keeps_the_lag_known_without_queries() {
         world.whyUnavailable = NO_LOGIN;
         running();
