@@ -17,6 +17,7 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
     @Override
     public void prepare(Testbed testbed) {
         testbed.cluster().createTopics(1, topic());
+        BenchApplication.prepare(testbed, this);
     }
 
     private String topic() {
@@ -25,11 +26,17 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
 
     @Override
     public Map<BenchMetric, Double> run(Testbed testbed, BenchRoute route) {
+        try (var unused = BenchApplication.start(testbed, this, route)) {
+            return measure(testbed, route);
+        }
+    }
+
+    private Map<BenchMetric, Double> measure(Testbed testbed, BenchRoute route) {
         int perConnection =
                 Math.max(1, testbed.options().rate() * testbed.options().seconds() / connections);
         long interval = 1_000_000_000L * connections / testbed.options().rate();
         PacedClient[] paced = new PacedClient[connections];
-        BenchApplication.join(route, topic());
+
         Meter meter = Meter.start(route);
         try {
             for (int i = 0; i < connections; i++) {
