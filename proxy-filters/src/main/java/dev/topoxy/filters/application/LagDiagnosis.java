@@ -247,12 +247,14 @@ final class LagDiagnosis {
         GroupOffsets inTopic = offsets.only(each -> each.topic().equals(topic));
         long records = lag(inTopic.partitions());
         Trend trend = trend(behind);
+        int total = inTopic.partitions().size();
+        String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
         String text = waiting(records)
                 + inTopic.age()
                         .map(age -> ", the oldest for " + HumanReadable.duration(age))
                         .orElse("") + ". "
                 + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
-                + " are processed. ";
+                + " are processed" + scope + ". ";
         PartitionOffsets highest = behind.stream()
                 .max(Comparator.comparingLong(each -> each.lag().orElse(0)))
                 .orElseThrow();
@@ -266,7 +268,7 @@ final class LagDiagnosis {
                         text + advice,
                         application.time().minus(trend.behind()))
                 .inTopic(topic);
-        if (inTopic.partitions().size() > 1 && highest.lag().orElse(0) >= NEARLY_ALL * records) {
+        if (total > 1 && highest.lag().orElse(0) >= NEARLY_ALL * records) {
             problems.add(locate(
                     problem.apply(
                             "Nearly all are in partition " + highest.partition() + ", so more instances do not help."),
