@@ -87,9 +87,21 @@ class ExamplePluginIT {
                 .containsExactly("announced has a new topology with 2 sub-topologies, pushed by User:ANONYMOUS");
     }
 
+    @Test
+    void the_distribution_has_the_clients_of_kafka_but_not_kafka_streams() throws IOException {
+        try (Stream<Path> files = Files.walk(lib())) {
+            List<String> names = files.map(Path::toFile).map(File::getName).toList();
+            assertThat(names).anyMatch(name -> name.startsWith("kafka-clients"));
+            assertThat(names).noneMatch(name -> name.startsWith("kafka-streams"));
+        }
+    }
+
+    private static Path lib() {
+        return Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "lib");
+    }
+
     private static String libraries() throws IOException {
-        Path lib = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "lib");
-        try (Stream<Path> jars = Files.list(lib)) {
+        try (Stream<Path> jars = Files.list(lib())) {
             return jars.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         }
     }
