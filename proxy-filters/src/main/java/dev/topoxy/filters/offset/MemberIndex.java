@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +19,7 @@ final class MemberIndex {
     /** Several heartbeats of any protocol. */
     private static final Duration ALIVE = Duration.ofSeconds(20);
 
-    private final Map<TrackedPartition, List<Member>> byPartition = new IdentityHashMap<>();
+    private final Map<TrackedPartition, List<Member>> byPartition = new HashMap<>();
 
     /** The members whose partitions are unknown, by member id and by client id. */
     private final Map<String, List<Member>> byId = new HashMap<>();

@@ -74,7 +74,7 @@ class LagProblemsTest {
             world.log(1).append(50);
         };
         Problem problem = expect(Kind.FALLING_BEHIND, 120);
-        assertThat(problem.text()).contains("Nearly all are in partition 1");
+        assertThat(problem.text()).contains("counting 1 of 2 partitions", "Nearly all are in partition 1");
         assertThat(problem.partition()).hasValue(1);
     }
 
