@@ -134,7 +134,7 @@ final class Bench {
 
     private static void warmUp(Workload workload, Testbed testbed, BenchRoute route) {
         route.process().ifPresent(process -> {
-            int runs = WarmUp.untilStable(() -> {
+            int runs = WarmUp.untilStable(testbed.options().warmUpRuns(), () -> {
                 CpuClock cpu = process.startCpuClock();
                 workload.run(testbed, route);
                 return cpu.seconds();

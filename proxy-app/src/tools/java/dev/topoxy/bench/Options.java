@@ -14,6 +14,7 @@ import java.util.Optional;
  * Options of a benchmark.
  *
  * @param rounds number of counted rounds, which follow the warm-up
+ * @param warmUpRuns least number of runs that warm up a proxy
  * @param gigabytes payload per throughput run, in units of 10^9 bytes
  * @param workloads names of {@link Workloads}
  * @param routes ends of the names of the routes to measure; an empty text selects all
@@ -26,6 +27,7 @@ import java.util.Optional;
  */
 record Options(
         int rounds,
+        int warmUpRuns,
         double gigabytes,
         List<String> workloads,
         List<String> routes,
@@ -39,6 +41,7 @@ record Options(
     static final String USAGE = """
         usage: proxy-app/bench [OPTIONS]
           --rounds N            number of rounds after the warm-up (default: 5)
+          --warm-up N           least number of runs that warm up a proxy (default: until it stops improving)
           --gb X                payload of each throughput run in 10^9 bytes (default: 1)
           --workloads A,B,...   workloads to run (default: all): %s
                                 streams stands for all that start with streams-
@@ -75,8 +78,15 @@ record Options(
                     proxies.put(parts[0], parts[1]);
                 }
                 case "--out" -> out = Path.of(value).toAbsolutePath();
-                case "--rounds", "--gb", "--workloads", "--routes", "--rate", "--seconds", "--jdks", "--baseline" ->
-                    values.put(name, value);
+                case "--rounds",
+                        "--warm-up",
+                        "--gb",
+                        "--workloads",
+                        "--routes",
+                        "--rate",
+                        "--seconds",
+                        "--jdks",
+                        "--baseline" -> values.put(name, value);
                 default -> throw new IllegalArgumentException("Unknown option: " + name);
             }
         }
@@ -90,6 +100,7 @@ record Options(
                 });
         return new Options(
                 Integer.parseInt(values.getOrDefault("--rounds", "5")),
+                Integer.parseInt(values.getOrDefault("--warm-up", "0")),
                 Double.parseDouble(values.getOrDefault("--gb", "1")),
                 workloads,
                 list(values.getOrDefault("--routes", "")),

@@ -18,13 +18,14 @@ final class WarmUp {
     /**
      * Returns the number of runs that were needed.
      *
+     * @param leastRuns for improvements that are smaller than the noise, but go on for long
      * @param run runs the workload once and returns the CPU time of the proxy
      */
-    static int untilStable(DoubleSupplier run) {
+    static int untilStable(int leastRuns, DoubleSupplier run) {
         double lowest = Double.MAX_VALUE;
         int runs = 0;
         int stable = 0;
-        while (stable < STABLE_RUNS && runs < MAX_RUNS) {
+        while (runs < leastRuns || (stable < STABLE_RUNS && runs < MAX_RUNS)) {
             double cpu = run.getAsDouble();
             stable = cpu < IMPROVEMENT * lowest ? 0 : stable + 1;
             lowest = Math.min(lowest, cpu);
