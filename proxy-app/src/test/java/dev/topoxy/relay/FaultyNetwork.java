@@ -35,6 +35,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.slf4j.LoggerFactory;
@@ -86,7 +88,7 @@ final class FaultyNetwork implements AutoCloseable {
         nodePort = nodePort(port, cluster.broker());
         leaks.start();
         leakLogger().addAppender(leaks);
-        socketsBefore = OpenSockets.countInThisJvm();
+        socketsBefore = sockets();
         timersBefore = LiveObjects.count().of(TIMER);
     }
 
@@ -147,7 +149,7 @@ final class FaultyNetwork implements AutoCloseable {
             assertThat(server.sessionCount()).as("sessions").isZero();
             assertThat(bufferBytes()).as("bytes in buffers").isZero();
             assertThat(connections()).as("connections").isZero();
-            assertThat(OpenSockets.countInThisJvm()).as("sockets").isLessThanOrEqualTo(socketsBefore);
+            assertThat(sockets()).as("sockets").isLessThanOrEqualTo(socketsBefore);
         });
         Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             LiveObjects now = LiveObjects.count();
@@ -158,6 +160,15 @@ final class FaultyNetwork implements AutoCloseable {
         // has caused.
         PooledByteBufAllocator.DEFAULT.directBuffer(1).release();
         assertThat(leaks.list).as("leaks").isEmpty();
+    }
+
+    /** Counts the sockets that may belong to the proxy or to the links before it. */
+    private long sockets() throws IOException {
+        Set<Integer> brokerLinks = toBrokers.stream()
+                .map(link -> HostPort.parse(link.address()).port())
+                .collect(Collectors.toSet());
+        return OpenSockets.countInThisJvm(
+                each -> brokerLinks.contains(each) || (each >= port && each < port + 2 * ProxyProcess.PORTS));
     }
 
     private int connections() {

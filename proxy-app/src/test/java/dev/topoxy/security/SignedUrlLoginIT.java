@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -73,13 +74,16 @@ class SignedUrlLoginIT {
         cluster.createTopics(1, TOPIC);
         AccessControlEntry all =
                 new AccessControlEntry("User:" + ALLOWED_KEY, "*", AclOperation.ALL, AclPermissionType.ALLOW);
-        cluster.admin()
-                .createAcls(List.of(
-                        new AclBinding(new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL), all),
-                        new AclBinding(new ResourcePattern(ResourceType.TOPIC, APPLICATION, PatternType.PREFIXED), all),
-                        new AclBinding(new ResourcePattern(ResourceType.GROUP, APPLICATION, PatternType.LITERAL), all)))
-                .all()
-                .get(30, TimeUnit.SECONDS);
+        try (Admin admin = cluster.admin()) {
+            admin.createAcls(List.of(
+                            new AclBinding(new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL), all),
+                            new AclBinding(
+                                    new ResourcePattern(ResourceType.TOPIC, APPLICATION, PatternType.PREFIXED), all),
+                            new AclBinding(
+                                    new ResourcePattern(ResourceType.GROUP, APPLICATION, PatternType.LITERAL), all)))
+                    .all()
+                    .get(30, TimeUnit.SECONDS);
+        }
     }
 
     @AfterAll

@@ -86,11 +86,12 @@ class MetricsOfferIT {
                         new ConfigEntry("metrics", metrics), new ConfigEntry("interval.ms", "1000"))
                 .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
                 .toList();
-        cluster.admin()
-                .incrementalAlterConfigs(
-                        Map.of(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all"), settings))
-                .all()
-                .get();
+        try (Admin admin = cluster.admin()) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "all"), settings))
+                    .all()
+                    .get();
+        }
     }
 
     private static long consumed(CollectingProxy proxy, StreamsApp.Setup application) {
