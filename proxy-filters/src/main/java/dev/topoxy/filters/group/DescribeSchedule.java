@@ -48,6 +48,12 @@ final class DescribeSchedule {
         dueAt = Collections.max(List.of(now, askedAt.plus(DELAY)));
     }
 
+    /** Keeps the delays when the clock has jumped. */
+    void shift(long millis) {
+        dueAt = dueAt.equals(Instant.MAX) ? dueAt : dueAt.plusMillis(millis);
+        askedAt = askedAt.equals(Instant.MIN) ? askedAt : askedAt.plusMillis(millis);
+    }
+
     boolean isDue(Instant now) {
         return (hasGap || epoch != describedEpoch) && !now.isBefore(dueAt);
     }

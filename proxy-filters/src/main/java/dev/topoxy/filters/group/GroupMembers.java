@@ -260,6 +260,12 @@ public final class GroupMembers {
         rebalances.restoring(tasks, now);
     }
 
+    /** Records a jump of the clock, which makes no member more or less silent. */
+    synchronized void clockJumped(long millis) {
+        seats.matching(any -> true).forEach(seat -> seat.presence().shift(millis));
+        schedule.shift(millis);
+    }
+
     private void sweepIfDue(Duration interval, Instant now) {
         if (!now.isBefore(lastSweep.plus(interval)) || now.isBefore(lastSweep)) {
             removeExpired(now);

@@ -57,7 +57,7 @@ public final class GroupRegistry implements Feature {
      * @param clock the clock for members and rebalances
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
-        this.memberships = new Memberships(share, nanoTime);
+        this.memberships = new Memberships(share, nanoTime, clock);
         this.accepted = new AcceptedMembers(share, nanoTime);
         this.instances = new Instances(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;

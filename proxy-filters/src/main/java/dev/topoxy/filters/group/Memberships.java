@@ -6,6 +6,7 @@ import dev.topoxy.core.limit.Measured;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -20,7 +22,8 @@ import java.util.regex.Pattern;
 
 /**
  * The members of all groups of a cluster, with any protocol. A group stays for a week after its last heartbeat, like its
- * offsets at the broker, unless it was short-lived. Thread-safe.
+ * offsets at the broker, unless it was short-lived. Each access first follows a jump of the wall clock, so that members
+ * expire by the steady one. Thread-safe.
  */
 final class Memberships {
 
@@ -39,6 +42,9 @@ final class Memberships {
     /** A cluster may have very many plain consumers. They get the share divided by this, so that they evict nothing else. */
     private static final int CONSUMER_SHARE_DIVISOR = 4;
 
+    /** A smaller difference between the two clocks is no jump. */
+    private static final long MIN_JUMP_MS = 1_000;
+
     /** One group. */
     static final class Entry {
         private final GroupMembers members = new GroupMembers();
@@ -51,10 +57,22 @@ final class Memberships {
 
         private volatile Optional<Measured<ClassicLayout>> layout = Optional.empty();
 
-        private Entry(String groupId, long now) {
+        /** By how many milliseconds the wall clock was ahead of the steady one, for the times of the members. */
+        private long clockOffset;
+
+        private Entry(String groupId, long now, long clockOffset) {
+            this.clockOffset = clockOffset;
             firstSeen = now;
             lastSeen = now;
             isSingleUse = SINGLE_USE.matcher(groupId).matches();
+        }
+
+        private synchronized Entry follow(long offset) {
+            if (Math.abs(offset - clockOffset) >= MIN_JUMP_MS) {
+                members.clockJumped(offset - clockOffset);
+                clockOffset = offset;
+            }
+            return this;
         }
 
         GroupMembers members() {
@@ -82,11 +100,19 @@ final class Memberships {
     private final BoundedMap<String, Entry> applications;
     private final BoundedMap<String, Entry> others;
     private final LongSupplier nanoTime;
+    private final InstantSource clock;
 
-    Memberships(HeapShare share, LongSupplier nanoTime) {
+    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
         this.applications = new BoundedMap<>(share, RETENTION, nanoTime);
         this.others = new BoundedMap<>(share.part(CONSUMER_SHARE_DIVISOR), RETENTION, nanoTime);
         this.nanoTime = nanoTime;
+        this.clock = clock;
+    }
+
+    private long clockOffset() {
+        // In this order, a pause between the two readings cannot make members look older.
+        long steady = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+        return clock.millis() - steady;
     }
 
     void record(MemberEvent event, Instant now) {
@@ -126,7 +152,7 @@ final class Memberships {
             });
         } else {
             known.lastSeen = nanoTime.getAsLong();
-            known.members.accepted(event, now);
+            known.follow(clockOffset()).members.accepted(event, now);
         }
     }
 
@@ -138,7 +164,9 @@ final class Memberships {
 
     /** Returns a group without marking it as used. The caller must not let it grow. */
     Optional<Entry> find(String groupId) {
-        return Optional.ofNullable(applications.get(groupId)).or(() -> Optional.ofNullable(others.get(groupId)));
+        return Optional.ofNullable(applications.get(groupId))
+                .or(() -> Optional.ofNullable(others.get(groupId)))
+                .map(entry -> entry.follow(clockOffset()));
     }
 
     /** Changes the layout of a known group, unless the new one is too large. */
@@ -161,7 +189,7 @@ final class Memberships {
     }
 
     private synchronized void change(String groupId, Consumer<Entry> change) {
-        Entry entry = find(groupId).orElseGet(() -> new Entry(groupId, nanoTime.getAsLong()));
+        Entry entry = find(groupId).orElseGet(() -> new Entry(groupId, nanoTime.getAsLong(), clockOffset()));
         change.accept(entry);
         boolean isApplication = entry.isApplication();
         (isApplication ? applications : others).put(groupId, entry);
@@ -187,7 +215,7 @@ final class Memberships {
         long time = nanoTime.getAsLong();
         int stopped = 0;
         for (Map.Entry<String, Entry> group : newestFirst) {
-            Entry entry = group.getValue();
+            Entry entry = group.getValue().follow(clockOffset());
             boolean isOld = !entry.isApplication() && time - entry.lastSeen > SHORT.toNanos();
             boolean hasStopped = entry.isShortLived() && !entry.isForeign && entry.members.count(now) == 0;
             if (entry.isForeign ? isOld : hasStopped && (isOld || ++stopped > MAX_SHORT_LIVED)) {

@@ -68,6 +68,13 @@ final class Presence {
         }
     }
 
+    /** Keeps the age of all times when the clock has jumped. */
+    void shift(long millis) {
+        lastSeen += millis;
+        sessionStart += millis;
+        joinSent += millis;
+    }
+
     void assigned() {
         released = false;
     }

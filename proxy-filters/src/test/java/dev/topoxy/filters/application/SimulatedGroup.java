@@ -48,7 +48,10 @@ final class SimulatedGroup {
     final List<Problem> found = new ArrayList<>();
 
     private final String name;
-    private final GroupRegistry groups = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, () -> now);
+    private final GroupRegistry groups = new GroupRegistry(
+            HeapShare.unlimited(),
+            () -> Duration.between(ReportedMetrics.NOW, now).toNanos(),
+            () -> now);
     private final Fleet fleet = Fleet.of(groups);
     private final TurnoverLog turnover = new TurnoverLog(fleet, HeapShare.unlimited(), () -> now);
     private final List<Origin> running = new ArrayList<>();

@@ -9,6 +9,7 @@ import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -23,6 +24,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupRegistryTest {
 
@@ -181,6 +184,29 @@ class GroupRegistryTest {
 
         registry.record(new MemberEvent.Rejected(origin("c1", "g", "m"), Errors.FENCED_MEMBER_EPOCH));
         assertThat(registry.hasMembers("g")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-2, 2})
+    void a_jump_of_the_clock_neither_removes_members_nor_keeps_silent_ones(int hours) {
+        AtomicLong error = new AtomicLong();
+        GroupRegistry groups =
+                new GroupRegistry(share, now::get, () -> Instant.ofEpochSecond(1_800_000_000 + error.get(), now.get()));
+        MemberEvent alive = MemberEvent.Accepted.alive(origin("c1", "g", "alive"), 1);
+        groups.record(alive);
+        groups.record(MemberEvent.Accepted.alive(origin("c2", "g", "silent"), 1));
+
+        error.set(Duration.ofHours(hours).toSeconds());
+        assertThat(groups.isDescriptionDue("g")).isFalse();
+        now.addAndGet(Duration.ofSeconds(40).toNanos());
+        groups.record(alive);
+        assertThat(groups.membership("g").orElseThrow().rebalances()).isEmpty();
+        assertThat(groups.isDescriptionDue("g")).isTrue();
+
+        now.addAndGet(Duration.ofSeconds(40).toNanos());
+        assertThat(groups.membership("g").orElseThrow().members())
+                .extracting(Member::id)
+                .containsExactly("alive");
     }
 
     @Test
