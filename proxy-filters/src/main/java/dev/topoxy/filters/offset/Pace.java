@@ -19,9 +19,9 @@ final class Pace {
     private static final long GRACE_MS = 15_000;
 
     private static final long MIN_TREND_MS = 20_000;
-    private static final long MAX_TREND_MS = 300_000;
 
     private final OffsetCurve positions = new OffsetCurve();
+    private final Arrivals arrivals = new Arrivals();
     private long progressAt = Uptime.NEVER;
 
     /** Time for which records have waited without progress. */
@@ -95,7 +95,13 @@ final class Pace {
         positions.forgetBefore(positions.lastTime() - WINDOW_MS);
         stalledMs = waiting ? stalledMs + elapsed : 0;
         stuckMs = waiting ? stuckMs + (running ? elapsed : 0) : 0;
-        behindMs = overdue(position, log, rhythm, now) > 1 ? behindMs + (running ? elapsed : 0) : 0;
+        if (overdue(position, log, rhythm, now) > 1) {
+            behindMs += running ? elapsed : 0;
+            arrivals.tick(position, log, now);
+        } else {
+            behindMs = 0;
+            arrivals.clear();
+        }
     }
 
     /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
@@ -122,13 +128,12 @@ final class Pace {
         return positions.perSecond(window, Math.max(positions.lastTime(), now - latest(rhythm)));
     }
 
-    /** Returns the recent rates while records are overdue. The older they are, the longer input is averaged. */
+    /** Returns the recent rates while records are overdue. */
     Optional<Trend> trend(long position, PartitionLog log, CommitRhythm rhythm, long now) {
         if (behindMs == 0) {
             return Optional.empty();
         }
-        long age = now - log.arrivalOf(position, now);
-        OptionalDouble arriving = log.growthPerSecond(Math.min(MAX_TREND_MS, Math.max(MIN_TREND_MS, age / 3)));
+        OptionalDouble arriving = arrivals.perSecond(position, log, now);
         OptionalDouble average = perSecond(window(rhythm), rhythm, now);
         if (arriving.isEmpty() || average.isEmpty()) {
             return Optional.empty();

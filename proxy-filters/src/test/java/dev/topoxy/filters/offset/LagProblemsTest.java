@@ -66,6 +66,43 @@ class LagProblemsTest {
         expectEnd(Math.max(30, commitInterval + 15));
     }
 
+    @ParameterizedTest
+    @CsvSource({"30, 0, 0", "30, 3, 12", "30, 7, 24", "1, 3, 1", "5, 7, 3"})
+    void falling_behind_ends_soon_after_the_input_has_dropped(int commitInterval, int input, int phase) {
+        running(commitInterval).speed = 10;
+        world.input(20);
+        expect(Kind.FALLING_BEHIND, 120);
+        world.run(1_800 + phase);
+
+        world.input(input);
+        expectEnd(30);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 60, 0", "30, 100, 0", "5, 100, 4", "1, 45, 2"})
+    void falling_behind_lasts_through_the_lulls_between_bursts(int commitInterval, int period, int between) {
+        running(commitInterval).speed = 10;
+        world.input = second -> world.log(0).append(second % period < 10 ? 3 * period : between);
+        world.run(900);
+        for (int round = 0; round < 5; round++) {
+            expect(Kind.FALLING_BEHIND, 0);
+        }
+
+        world.input(0);
+        expectEnd(300);
+    }
+
+    @Test
+    void falling_behind_lasts_through_noise_and_a_hiccup_of_the_input() {
+        running(30).speed = 10;
+        Random random = new Random(1);
+        world.input = second -> world.log(0).append(second % 900 < 6 ? 0 : random.nextInt(31));
+        world.run(300);
+        for (int round = 0; round < 10; round++) {
+            expect(Kind.FALLING_BEHIND, 0);
+        }
+    }
+
     @Test
     void a_lag_in_one_partition_is_located() {
         running(30).speed = 10;
