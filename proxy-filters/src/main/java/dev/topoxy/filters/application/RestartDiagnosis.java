@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import dev.topoxy.filters.application.Problem.Kind;
 import dev.topoxy.filters.application.Turnover.Run;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +37,9 @@ final class RestartDiagnosis {
     /** Time by which a run must outlast the failed ones to end a loop. */
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
+    /** Longer than a heartbeat interval, plus the time until the summary of another proxy arrives. */
+    private static final Duration SILENCE = Duration.ofSeconds(20);
+
     private final Application application;
     private final Set<String> members;
     private final List<Run> runs;
@@ -60,7 +64,7 @@ final class RestartDiagnosis {
     /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
     private Optional<Problem> withoutProgress(Standstill standstill) {
         List<Run> ended = inSuccession(runs.stream()
-                .filter(run -> run.start().isAfter(standstill.since()) && hasEndedSoon(run))
+                .filter(run -> run.start().isAfter(standstill.since()) && (hasEndedSoon(run) || wasRestartedSoon(run)))
                 .toList());
         if (ended.isEmpty()) {
             return Optional.empty();
@@ -140,6 +144,23 @@ final class RestartDiagnosis {
         // A client that was too slow leaves, but still runs.
         return run.left().map(trigger -> trigger != Trigger.POLL_TIMEOUT).orElse(!members.contains(run.member()))
                 && run.length().compareTo(LONG_RUN) < 0;
+    }
+
+    /**
+     * Returns whether a member has fallen silent, and another process has started in its place. It is still listed until
+     * its session, or the last summary of its sidecar, expires.
+     */
+    private boolean wasRestartedSoon(Run run) {
+        // With the classic protocol, a member is also silent while it waits for a rebalance.
+        return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
+                && run.length().compareTo(LONG_RUN) < 0
+                && application.membership().members().stream()
+                        .anyMatch(member -> member.id().equals(run.member())
+                                && member.lastSeen().plus(SILENCE).isBefore(application.time()))
+                && runs.stream()
+                        .anyMatch(next -> next.follows(run)
+                                && next.client().place().equals(run.client().place())
+                                && !next.client().isInProcessOf(run.client()));
     }
 
     /** A plain consumer that leaves after a short time may be a job that has done its work. */

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestartDiagnosisTest {
 
@@ -169,6 +171,27 @@ class RestartDiagnosisTest {
         }
         shop.offsets = () -> sidecars.get(3).after(sidecars);
         assertThat(leading().title()).endsWith("times without getting past offset 939 of payments, partition 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STREAMS, 1", "CLASSIC, 0"})
+    void a_silent_member_has_ended_once_its_instance_runs_again_unless_it_may_wait(Protocol protocol, int loops) {
+        shop.protocol = protocol;
+        shop.getStuck(0);
+        shop.pass(10);
+        run(1, 1, 3, 5);
+        Origin second = shop.start(2, 1);
+        shop.pass(3);
+        shop.kill(second);
+        shop.pass(3);
+        shop.start(3, 1);
+        shop.pass(15);
+        assertThat(shop.found).isEmpty();
+
+        shop.pass(3);
+        assertThat(shop.problems())
+                .hasSize(loops)
+                .allMatch(problem -> problem.title().startsWith("Restarted 3 times"));
     }
 
     @Test
