@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Ensures that the topic exists, has the required cleanup policy and can be accessed, before it is read or written.
  * Each method uses a new admin client.
  */
-final class TopicSetup {
+final class TopicSetup implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TopicSetup.class);
 
@@ -53,8 +53,8 @@ final class TopicSetup {
         }
     }
 
-    private TopicSetup(Admin admin, TopicSettings settings) {
-        this.admin = admin;
+    private TopicSetup(TopicSettings settings) {
+        this.admin = settings.access().admin(settings.admin());
         this.settings = settings;
     }
 
@@ -67,10 +67,10 @@ final class TopicSetup {
      */
     static Uuid ensure(TopicSettings settings, ProxiedCluster cluster)
             throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (Admin admin = settings.access().admin(settings.admin())) {
-            Uuid topicId = new TopicSetup(admin, settings).ensure();
+        try (var setup = new TopicSetup(settings)) {
+            Uuid topicId = setup.ensure();
             if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
-                Optional.ofNullable(admin.describeCluster().clusterId().get()).ifPresent(cluster::setId);
+                Optional.ofNullable(setup.admin.describeCluster().clusterId().get()).ifPresent(cluster::setId);
             }
             return topicId;
         }
@@ -79,8 +79,7 @@ final class TopicSetup {
     /** Does what {@link #ensure} does, but only validates a creation. Returns what it found, for the user. */
     static String rehearse(TopicSettings settings)
             throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (Admin admin = settings.access().admin(settings.admin())) {
-            var setup = new TopicSetup(admin, settings);
+        try (var setup = new TopicSetup(settings)) {
             if (setup.findUsable().isPresent()) {
                 return setup.name() + " can be read and written";
             }
@@ -93,9 +92,8 @@ final class TopicSetup {
     /** Returns whether the topic exists and has the given id. Blocks like {@link #ensure}. */
     static boolean exists(TopicSettings settings, Uuid id)
             throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (Admin admin = settings.access().admin(settings.admin())) {
-            return new TopicSetup(admin, settings)
-                    .describe()
+        try (var setup = new TopicSetup(settings)) {
+            return setup.describe()
                     .filter(topic -> topic.topicId().equals(id))
                     .isPresent();
         }
@@ -286,5 +284,11 @@ final class TopicSetup {
 
     private String name() {
         return "topic " + settings.topic();
+    }
+
+    /** Abandons the call that an interrupted thread has left behind. */
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
     }
 }
