@@ -54,7 +54,11 @@ final class TopicSetup implements AutoCloseable {
     }
 
     private TopicSetup(TopicSettings settings) {
-        this.admin = settings.access().admin(settings.admin());
+        this(settings.access().admin(settings.admin()), settings);
+    }
+
+    TopicSetup(Admin admin, TopicSettings settings) {
+        this.admin = admin;
         this.settings = settings;
     }
 
@@ -70,7 +74,8 @@ final class TopicSetup implements AutoCloseable {
         try (var setup = new TopicSetup(settings)) {
             Uuid topicId = setup.ensure();
             if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
-                Optional.ofNullable(setup.admin.describeCluster().clusterId().get()).ifPresent(cluster::setId);
+                Optional.ofNullable(setup.admin.describeCluster().clusterId().get())
+                        .ifPresent(cluster::setId);
             }
             return topicId;
         }
@@ -93,9 +98,7 @@ final class TopicSetup implements AutoCloseable {
     static boolean exists(TopicSettings settings, Uuid id)
             throws TopicUnusableException, ExecutionException, InterruptedException {
         try (var setup = new TopicSetup(settings)) {
-            return setup.describe()
-                    .filter(topic -> topic.topicId().equals(id))
-                    .isPresent();
+            return setup.describe().filter(topic -> topic.topicId().equals(id)).isPresent();
         }
     }
 
@@ -113,7 +116,7 @@ final class TopicSetup implements AutoCloseable {
                 .whenCompleteAsync((limit, failure) -> admin.close(CLOSE_TIMEOUT));
     }
 
-    private Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
+    Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
         Optional<Uuid> existing = findUsable();
         return existing.isPresent() ? existing.get() : create();
     }
@@ -228,7 +231,7 @@ final class TopicSetup implements AutoCloseable {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TopicExistsException) {
                 log.debug("Another client has just created {}", name());
-                return describe().orElseThrow(() -> e).topicId();
+                return findUsable().orElseThrow(() -> e);
             }
             throw e;
         }
