@@ -1,12 +1,14 @@
 package dev.topoxy.store;
 
 import static dev.topoxy.store.StoreUnderTest.description;
+import static dev.topoxy.store.StoreUnderTest.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NewTopics;
 import dev.topoxy.testkit.SharedBrokers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,11 +35,12 @@ class KafkaStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
 
     private StoreUnderTest open(String topic, String... settings) {
-        return StoreUnderTest.open(cluster.bootstrap(), topic, settings);
+        return StoreUnderTest.open(cluster.bootstrap(), topic, patient(settings));
     }
 
     @Test
@@ -50,6 +53,7 @@ class KafkaStoreIT {
                 one.push(group, FIRST, description(group, 5));
                 assertThat(one.get(group, FIRST)).contains(description(group, 5));
                 Awaitility.await()
+                        .atMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> other.get(group, FIRST).isPresent());
 
@@ -57,12 +61,12 @@ class KafkaStoreIT {
                 assertThat(other.requestsPush(group, FIRST)).isFalse();
             }
             other.push("g0", SECOND, description("changed", 5));
-            Awaitility.await().until(() -> one.get("g0", SECOND).isPresent());
+            Awaitility.await().atMost(TIMEOUT).until(() -> one.get("g0", SECOND).isPresent());
             assertThat(one.get("g0", FIRST)).isEmpty();
             assertThat(one.versions("g0")).isEqualTo(2);
 
             other.delete("g1");
-            Awaitility.await().until(() -> one.get("g1", FIRST).isEmpty());
+            Awaitility.await().atMost(TIMEOUT).until(() -> one.get("g1", FIRST).isEmpty());
         }
     }
 
@@ -155,7 +159,7 @@ class KafkaStoreIT {
             }
             CompletableFuture.allOf(pushes.toArray(CompletableFuture<?>[]::new)).get(30, TimeUnit.SECONDS);
             // A new proxy only has the information from the records.
-            Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+            Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
                 try (StoreUnderTest fresh = open("store-at-once")) {
                     assertThat(fresh.get("warm-up", FIRST)).isPresent();
                     for (int i = 0; i < groups; i++) {
@@ -207,19 +211,25 @@ class KafkaStoreIT {
             for (int i = 0; i < 5; i++) {
                 one.push("g" + i, FIRST, description("p", 3));
             }
-            Awaitility.await().until(() -> other.get("g4", FIRST).isPresent());
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> other.get("g4", FIRST).isPresent());
             try (Admin admin = cluster.admin()) {
                 admin.deleteTopics(List.of("store-deleted")).all().get(30, TimeUnit.SECONDS);
             }
             Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> one.requestsPush("g0", FIRST));
             Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> other.requestsPush("g1", FIRST));
-            assertThat(one.groups()).isZero();
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(one.groups()).isZero());
 
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(20))
+                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> one.push("g0", FIRST, description("p", 3)));
-            Awaitility.await().until(() -> other.get("g0", FIRST).isPresent());
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> other.get("g0", FIRST).isPresent());
             assertThat(other.groups()).isEqualTo(1);
         }
     }
@@ -275,8 +285,10 @@ class KafkaStoreIT {
         String[] shortExpiry = {"expiry.ms", "6000"};
         try (StoreUnderTest one = open("store-expiry", shortExpiry);
                 StoreUnderTest other = open("store-expiry", shortExpiry)) {
-            one.push("alive", FIRST, description("p", 3));
+            // The first push waits for the store to start, and that time counts towards the expiry.
             one.push("dead", FIRST, description("p", 3));
+            one.push("alive", FIRST, description("p", 3));
+            Awaitility.await().atMost(TIMEOUT).until(() -> !one.requestsPush("alive", FIRST) && other.knows("alive"));
             Awaitility.await()
                     .atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(200))
@@ -310,11 +322,10 @@ class KafkaStoreIT {
         }
     }
 
-    private void create(String topic, Map<String, String> configs) throws Exception {
+    private void create(String topic, Map<String, String> configs) {
         try (Admin admin = cluster.admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, Optional.of(1), Optional.<Short>empty()).configs(configs)))
-                    .all()
-                    .get(30, TimeUnit.SECONDS);
+            NewTopics.create(
+                    admin, List.of(new NewTopic(topic, Optional.of(1), Optional.<Short>empty()).configs(configs)));
         }
     }
 

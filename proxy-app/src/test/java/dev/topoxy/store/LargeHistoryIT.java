@@ -1,5 +1,6 @@
 package dev.topoxy.store;
 
+import static dev.topoxy.store.StoreUnderTest.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
@@ -9,6 +10,7 @@ import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.SharedBrokers;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +38,8 @@ class LargeHistoryIT {
 
     @Test
     void a_record_above_the_default_size_is_served_whole_and_can_be_continued() throws Exception {
-        try (StoreUnderTest creating = StoreUnderTest.open(bootstrap, TOPIC, "max.message.bytes", "8388608")) {
-            Awaitility.await().until(creating::isLoaded);
+        try (StoreUnderTest creating = StoreUnderTest.open(bootstrap, TOPIC, patient("max.message.bytes", "8388608"))) {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(creating::isLoaded);
         }
         Instant now = Instant.now();
         List<DescriptionVersion> versions = IntStream.range(0, 9)
@@ -52,8 +54,8 @@ class LargeHistoryIT {
         }
         List<String> digests = versions.stream().map(DescriptionVersion::digest).toList();
 
-        try (StoreUnderTest store = StoreUnderTest.open(HeapShare.ofBytes(4 << 20), bootstrap, TOPIC)) {
-            Awaitility.await().until(store::isLoaded);
+        try (StoreUnderTest store = StoreUnderTest.open(HeapShare.ofBytes(4 << 20), bootstrap, TOPIC, patient())) {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(store::isLoaded);
             assertThat(store.history("g")).isEqualTo(digests);
 
             store.push("g", new Uuid(2, 2), large(9));

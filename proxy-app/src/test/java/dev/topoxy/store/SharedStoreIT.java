@@ -1,6 +1,7 @@
 package dev.topoxy.store;
 
 import static dev.topoxy.store.StoreUnderTest.description;
+import static dev.topoxy.store.StoreUnderTest.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,6 +49,7 @@ class SharedStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
 
@@ -55,12 +57,12 @@ class SharedStoreIT {
     Path directory;
 
     private StoreUnderTest open(String topic, String... settings) {
-        return StoreUnderTest.open(cluster.bootstrap(), topic, settings);
+        return StoreUnderTest.open(cluster.bootstrap(), topic, patient(settings));
     }
 
     /** Opens the store of a cluster that does not have the topic. */
     private StoreUnderTest openOther(String topic) {
-        return StoreUnderTest.open("", topic, "bootstrap.servers", cluster.bootstrap(), "cluster.id", "other");
+        return StoreUnderTest.open("", topic, patient("bootstrap.servers", cluster.bootstrap(), "cluster.id", "other"));
     }
 
     @Test
@@ -96,10 +98,10 @@ class SharedStoreIT {
                 StoreUnderTest other = openOther(topic)) {
             produce(topic, "topology:running", document("running", List.of(description("old", 3))));
             produce(topic, "topology:stopped", stopped);
-            Awaitility.await().until(() -> one.groups() == 2 && other.groups() == 2);
+            Awaitility.await().atMost(TIMEOUT).until(() -> one.groups() == 2 && other.groups() == 2);
 
             assertThat(other.requestsPush("running", FIRST)).isFalse();
-            Awaitility.await().until(() -> !one.knows("running"));
+            Awaitility.await().atMost(TIMEOUT).until(() -> !one.knows("running"));
             one.push("running", SECOND, description("one", 3));
             other.push("running", FIRST, description("other", 3));
             assertThat(one.versions("running")).isEqualTo(1);
@@ -163,11 +165,13 @@ class SharedStoreIT {
         Set<String> echoed = ConcurrentHashMap.newKeySet();
         try (FleetTopic other = fleet("other", echoed);
                 FleetTopic one = fleet("one", received)) {
-            Awaitility.await().until(() -> one.send("own", new byte[1]) && received.contains("own"));
-            Awaitility.await().until(() -> other.send("foreign", new byte[1]) && echoed.contains("foreign"));
+            Awaitility.await().atMost(TIMEOUT).until(() -> one.send("own", new byte[1]) && received.contains("own"));
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> other.send("foreign", new byte[1]) && echoed.contains("foreign"));
             produce("shared-fleet", "old", "message");
 
-            Awaitility.await().until(() -> received.contains("old"));
+            Awaitility.await().atMost(TIMEOUT).until(() -> received.contains("old"));
             assertThat(received).containsOnly("own", "old");
         }
     }

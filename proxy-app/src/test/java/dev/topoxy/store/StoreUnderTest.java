@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -51,6 +52,19 @@ final class StoreUnderTest implements AutoCloseable {
     /** Opens a store with this topic. Additional settings are pairs of names and values. */
     static StoreUnderTest open(String bootstrap, String topic, String... settings) {
         return open(HeapShare.unlimited(), bootstrap, topic, settings);
+    }
+
+    /** Adds timeouts that outlast a stalled broker, for tests that are not about them. The defaults are a few seconds. */
+    static String[] patient(String... settings) {
+        Stream<String> timeouts = Map.of(
+                        "start.timeout.ms", "60000",
+                        "admin.default.api.timeout.ms", "25000",
+                        "producer.max.block.ms", "25000",
+                        "producer.delivery.timeout.ms", "25000")
+                .entrySet()
+                .stream()
+                .flatMap(timeout -> Stream.of(timeout.getKey(), timeout.getValue()));
+        return Stream.concat(timeouts, Stream.of(settings)).toArray(String[]::new);
     }
 
     /** Opens a store with another heap share. */
