@@ -58,7 +58,7 @@ class BeforeLoginIT {
                 listen: %s
                 telemetry: {otlp: {url: "http://127.0.0.1:%d/v1/metrics"}}
             """.formatted(
-                        SharedBrokers.of(IdentityIT.spec()).bootstrap(),
+                        SharedBrokers.of(IdentityIT.spec()).bootstrap(IdentityIT.LASTING),
                         listen,
                         collector.getAddress().getPort()));
         proxy = ProxyProcess.withConfig(file, listen, directory.resolve("proxy.log"));

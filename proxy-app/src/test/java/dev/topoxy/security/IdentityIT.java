@@ -37,14 +37,19 @@ class IdentityIT {
     private static final String GROUP = "identified";
     static final int REAUTHENTICATE_AFTER_MS = 2_000;
 
+    /** A listener whose logins last, for raw clients. They do not log in again when their session expires. */
+    static final String LASTING = "LASTING";
+
     private static KafkaCluster cluster;
     private static RecordingPluginProxy proxy;
+    private static RecordingPluginProxy reauthenticating;
 
     @BeforeAll
     static void start() throws Exception {
         cluster = SharedBrokers.of(spec());
         cluster.createTopics(2, INPUT);
-        proxy = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of());
+        proxy = RecordingPluginProxy.inFrontOf(cluster.bootstrap(LASTING), Map.of());
+        reauthenticating = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), Map.of());
         try (RawClient client = RawClient.connect(proxy.bootstrap())) {
             client.login("admin", "admin-secret");
             assertThat(RawMember.of(client, GROUP, "member").join(INPUT).errorCode())
@@ -58,20 +63,32 @@ class IdentityIT {
                 Map.of("admin", "admin-secret", "alice", "alice-secret"),
                 Map.of("admin", "admin-secret", "alice", "alice-secret"),
                 Set.of("admin", "alice", "carol"));
+        String plain = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                + " user_admin=\"admin-secret\" user_alice=\"alice-secret\";";
+        String scram = "org.apache.kafka.common.security.scram.ScramLoginModule required;";
+        String bearer = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"
+                + " unsecuredLoginStringClaim_sub=\"broker\";";
         return ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withSasl(sasl)
                 .withProperty("allow.everyone.if.no.acl.found", "true")
                 .withProperty("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER")
+                .withProperty("listener.name.client.oauthbearer.sasl.jaas.config", bearer)
+                .withProperty("connections.max.reauth.ms", Integer.toString(REAUTHENTICATE_AFTER_MS))
+                .withListener(LASTING)
                 .withProperty(
-                        "listener.name.client.oauthbearer.sasl.jaas.config",
-                        "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"
-                                + " unsecuredLoginStringClaim_sub=\"broker\";")
-                .withProperty("connections.max.reauth.ms", Integer.toString(REAUTHENTICATE_AFTER_MS));
+                        "listener.security.protocol.map",
+                        "CLIENT:SASL_PLAINTEXT,LASTING:SASL_PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT")
+                .withProperty("listener.name.lasting.plain.sasl.jaas.config", plain)
+                .withProperty("listener.name.lasting.scram-sha-256.sasl.jaas.config", scram)
+                .withProperty("listener.name.lasting.scram-sha-512.sasl.jaas.config", scram)
+                .withProperty("listener.name.lasting.oauthbearer.sasl.jaas.config", bearer)
+                .withProperty("listener.name.lasting.connections.max.reauth.ms", "600000");
     }
 
     @AfterAll
     static void stop() {
         proxy.close();
+        reauthenticating.close();
     }
 
     @ParameterizedTest
@@ -151,7 +168,7 @@ class IdentityIT {
     void a_client_keeps_its_name_after_reauthentication(String mechanism) throws Exception {
         String clientId = "again-and-again-by-" + mechanism;
         Map<String, Object> settings = new HashMap<>(login(mechanism, "alice", "alice-secret"));
-        settings.put("bootstrap.servers", proxy.bootstrap());
+        settings.put("bootstrap.servers", reauthenticating.bootstrap());
         settings.put("client.id", clientId);
         try (Admin admin = Admin.create(settings)) {
             await().atMost(Duration.ofSeconds(30)).until(() -> {
@@ -160,7 +177,7 @@ class IdentityIT {
             });
             NativeTopology.describe(admin, GROUP);
         }
-        assertThat(proxy.record("get", GROUP))
+        assertThat(reauthenticating.record("get", GROUP))
                 .filteredOn(line -> line.contains(" client=" + clientId + " "))
                 .hasSizeGreaterThan(1)
                 .allMatch(line -> line.contains(" principal=User:alice "));
