@@ -1,5 +1,7 @@
 package dev.topoxy.security;
 
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.security.SecuredTargets.SecuredTarget;
@@ -115,14 +117,22 @@ class AclIT {
         try (RawClient admin = login(target, "admin", "admin-secret");
                 RawClient client = login(target, user);
                 Admin direct = target.cluster().admin()) {
-            RawMember member = RawMember.of(admin, user.user(), "unchanged");
+            // In the group of the user, the members of other tests time out and change the epoch.
+            String unchanged = "unchanged";
+            Grant.createAcls(
+                    direct,
+                    user.user(),
+                    List.of(
+                            Grant.onGroup(READ, unchanged),
+                            Grant.onGroup(DESCRIBE, unchanged).denied()));
+            RawMember member = RawMember.of(admin, unchanged, "member");
             member.join(AclCase.INPUT);
-            StreamsGroupDescription before = describe(direct, user.user());
+            StreamsGroupDescription before = describe(direct, unchanged);
 
             member.over(client).push(AclCase.INPUT);
             RawMember.of(client, absent(user), "member").push(AclCase.INPUT);
 
-            StreamsGroupDescription after = describe(direct, user.user());
+            StreamsGroupDescription after = describe(direct, unchanged);
             assertThat(after.groupEpoch()).isEqualTo(before.groupEpoch());
             assertThat(after.targetAssignmentEpoch()).isEqualTo(before.targetAssignmentEpoch());
             assertThat(after.members()).hasSameSizeAs(before.members());

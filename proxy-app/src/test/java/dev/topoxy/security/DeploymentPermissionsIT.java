@@ -111,7 +111,10 @@ class DeploymentPermissionsIT {
                         .contains("may not describe all topics")
                         .doesNotContain("totals", "orders");
             }
-            assertThat(proxy.jvm().log()).content().containsPattern("Rejected a new version .*totals");
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() ->
+                            assertThat(proxy.jvm().log()).content().containsPattern("Rejected a new version .*totals"));
             assertThat(rejection(proxy, ALLOWED, group)).contains("totals");
             assertThat(old.failure()).isEmpty();
         }

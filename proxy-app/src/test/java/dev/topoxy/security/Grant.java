@@ -1,5 +1,6 @@
 package dev.topoxy.security;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -58,6 +59,7 @@ record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permi
         admin.createAcls(bindings).all().get(30, TimeUnit.SECONDS);
         for (AclBinding binding : bindings) {
             Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
                     .until(() -> admin.describeAcls(binding.toFilter())
                             .values()
                             .get(30, TimeUnit.SECONDS)

@@ -30,6 +30,7 @@ import dev.topoxy.testkit.TestPluginJar;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -123,6 +125,17 @@ class ManagedClusterIT {
             ssl.truststore.password=%s
             basic.auth.user.info=key:registry-s3cret
             """.formatted(cluster.bootstrap(), key.truststore().getFileName(), SelfSigned.PASSWORD);
+        warmUp(key);
+    }
+
+    /** The first TLS handshake of a JVM can take longer than the doctor waits for a broker. */
+    private static void warmUp(SelfSigned key) throws Exception {
+        Properties client = new Properties();
+        client.load(new StringReader(properties));
+        client.put("ssl.truststore.location", key.truststore().toString());
+        try (Admin admin = Admin.create(client)) {
+            admin.describeCluster().nodes().get();
+        }
     }
 
     @AfterAll
