@@ -10,6 +10,7 @@ import dev.topoxy.testkit.NumberedProducer;
 import dev.topoxy.testkit.NumberedReader;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.ThreeBrokers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Tests configured broker ports, and a proxy whose advertised address differs from its listener. */
 class AddressSettingsIT {
 
-    private final KafkaCluster cluster = ThreeBrokers.cluster();
+    private final KafkaCluster cluster = ThreeBrokers.steadyCluster();
 
     @Test
     void nodes_in_a_map_of_ports_are_served_and_a_missing_node_is_logged() throws Exception {
@@ -77,7 +78,9 @@ class AddressSettingsIT {
             write(host + ":" + advertised, "advertised", List.of(4711));
             try (ClientSockets sockets = ClientSockets.watch();
                     NumberedProducer producer = NumberedProducer.idempotent(host + ":" + advertised, "advertised", 1)) {
-                Awaitility.await().until(() -> sockets.remotePorts().contains(advertised + 1 + 4711 % 61));
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> sockets.remotePorts().contains(advertised + 1 + 4711 % 61));
                 producer.awaitProgress(1);
                 assertThat(sockets.remotePorts())
                         .doesNotContain(cluster.broker(4711).port("CLIENT"));
@@ -91,13 +94,13 @@ class AddressSettingsIT {
 
     private String yaml(int port, String ports) {
         return """
-                clusters:
-                  - name: main
-                    bootstrap.servers: %s
-                    listen: 127.0.0.1:%d
-                    brokers:
-                      ports: %s
-                """.formatted(cluster.bootstrap(), port, ports);
+            clusters:
+              - name: main
+                bootstrap.servers: %s
+                listen: 127.0.0.1:%d
+                brokers:
+                  ports: %s
+            """.formatted(cluster.bootstrap(), port, ports);
     }
 
     private static Map<Integer, String> nodesSeenAt(String bootstrap) throws Exception {

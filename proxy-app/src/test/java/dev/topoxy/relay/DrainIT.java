@@ -12,6 +12,7 @@ import dev.topoxy.testkit.NumberedReader;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.SharedBrokers;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,9 +73,11 @@ class DrainIT {
         cluster.createTopics(1, topic);
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "drain-twice");
                 RawClient client = connectToNode(proxy)) {
-            client.send(waitingFetch(topic), 12);
+            leaveFetchPending(client, topic);
             proxy.terminate();
-            Awaitility.await().until(() -> proxy.logLines().stream().anyMatch(line -> line.contains("1 request left")));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> proxy.logLines().stream().anyMatch(line -> line.contains("1 request left")));
             proxy.terminate();
             assertThat(proxy.exitCode()).isEqualTo(128 + 15);
             assertThat(proxy.logLines()).last().asString().contains("Received SIGTERM again");
@@ -91,7 +94,7 @@ class DrainIT {
                         .formatted(cluster.bootstrap(), listen);
         try (CheckedProxy proxy = CheckedProxy.withConfig(yaml, listen, "drain-deadline");
                 RawClient client = connectToNode(proxy)) {
-            client.send(waitingFetch(topic), 12);
+            leaveFetchPending(client, topic);
             long begin = System.nanoTime();
             proxy.terminate();
             assertThat(client.isClosedByPeer()).isTrue();
@@ -110,6 +113,18 @@ class DrainIT {
         RawClient client = RawClient.connect(proxy.nodeAddress(0));
         client.apiVersions(3);
         return client;
+    }
+
+    /**
+     * Returns when the proxy has read a fetch that waits. It arrives in one packet with another fetch, which the broker
+     * answers at once.
+     */
+    private static void leaveFetchPending(RawClient client, String topic) throws IOException {
+        ByteArrayOutputStream both = new ByteArrayOutputStream();
+        both.write(RawClient.frame(waitingFetch(topic).setMaxWaitMs(0), (short) 12, 100, "raw-client"));
+        both.write(RawClient.frame(waitingFetch(topic), (short) 12, 101, "raw-client"));
+        client.sendBytes(both.toByteArray());
+        client.readFrame();
     }
 
     private static FetchRequestData waitingFetch(String topic) {

@@ -12,6 +12,7 @@ import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.ThreeBrokers;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,7 @@ class NodePortsIT {
 
     @Test
     void each_port_leads_to_its_node_immediately_after_a_restart() throws Exception {
-        KafkaCluster cluster = ThreeBrokers.cluster();
+        KafkaCluster cluster = ThreeBrokers.steadyCluster();
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "node-ports")) {
             for (int id : new int[] {4711, 5, 1}) {
                 assertPortLeadsToNode(proxy, id, "");
@@ -77,7 +78,8 @@ class NodePortsIT {
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.id())
                         .setResourceName(Integer.toString(id))));
-        DescribeConfigsResponseData response = await().ignoreExceptionsInstanceOf(IOException.class)
+        DescribeConfigsResponseData response = await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> {
                             try (RawClient client = RawClient.connect(proxy.nodeAddress(id))) {

@@ -24,10 +24,18 @@ public final class ThreeBrokers {
 
     private ThreeBrokers() {}
 
+    private static ClusterSpec spec() {
+        return ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withNodes(IDS.stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    /** Returns a cluster for tests that kill no broker. A broker that stalls stays in its metadata. */
+    public static KafkaCluster steadyCluster() {
+        return SharedBrokers.of(spec().withProperty("broker.session.timeout.ms", "60000"));
+    }
+
     public static KafkaCluster cluster() {
-        return SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
-                .withNodes(IDS.stream().mapToInt(Integer::intValue).toArray())
-                .withLinks()
+        return SharedBrokers.of(spec().withLinks()
                 .withProperty("broker.session.timeout.ms", "4000")
                 .withProperty("broker.heartbeat.interval.ms", "1000"));
     }
