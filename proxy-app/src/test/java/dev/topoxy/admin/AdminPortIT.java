@@ -51,22 +51,25 @@ class AdminPortIT {
     void start() throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
-                admin: {listen: "%s"}
-                clusters:
-                  - bootstrap.servers: %s
-                    listen: %s
-                    topology.description:
-                      group.streams.topology.description.class: kafka
-                      group.streams.topology.description.max.bytes: %d
-                      plugin.config: {topic: admin-port-%s}
-                """.formatted(
+            admin: {listen: "%s"}
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+                topology.description:
+                  group.streams.topology.description.class: kafka
+                  group.streams.topology.description.max.bytes: %d
+                  plugin.config: {topic: admin-port-%s}
+            """.formatted(
                         admin, cluster.bootstrap(), listen, MAX_BYTES, directory.getFileName()));
         proxy = ProxyProcess.start(
                 List.of("--config", config.toString()),
                 Map.of("TOPOXY_LOG_FORMAT", "json"),
                 listen,
                 directory.resolve("proxy.log"));
-        Awaitility.await().ignoreExceptions().until(() -> get("clusters").statusCode() == 200);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> get("clusters").statusCode() == 200);
     }
 
     @AfterEach
@@ -118,7 +121,8 @@ class AdminPortIT {
             assertThat(get("clusters/main/lineage/drawing").body())
                     .contains("\"a:bookshop\"", "\"a:audit\"", "\"t:bookshop-order-totals\"");
             assertUnchangedIsNotSentAgain("clusters/main/groups/bookshop/drawing");
-            assertAllMetricsExist();
+            // The lag of the store grows while a measurement is overdue.
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertAllMetricsExist);
         }
     }
 
