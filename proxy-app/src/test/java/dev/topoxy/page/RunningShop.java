@@ -2,6 +2,7 @@ package dev.topoxy.page;
 
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.StreamsApp;
@@ -153,6 +154,12 @@ public final class RunningShop implements AutoCloseable {
     /** Waits until all applications are running. */
     public void awaitRunning() {
         applications.forEach(StreamsApp::awaitRunning);
+    }
+
+    /** Waits until the proxy has the description of a new application. Until then, the page gets errors for it. */
+    void awaitDescription(StreamsApp application) {
+        application.awaitRunning();
+        NativeTopology.awaitAvailable(proxy.bootstrap(), application.setup().applicationId());
     }
 
     void stop(StreamsApp application) {

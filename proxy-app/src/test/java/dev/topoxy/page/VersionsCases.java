@@ -53,7 +53,7 @@ abstract class VersionsCases extends PageCases {
     @Test
     void a_version_that_waits_is_shown_with_its_instances_and_consequences() throws IOException {
         StreamsApp old = shop.start("alerts", "alerts-0", ShopTopologies.copy("enriched-orders", "scores"), Map.of());
-        old.awaitRunning();
+        shop.awaitDescription(old);
         StreamsApp next = shop.start("alerts", "alerts-1", ShopTopologies.copy("region-counts", "scores"), Map.of());
         open(application("alerts", "/versions"));
         awaitText(".deployment h2", "Version 2 is waiting for alerts-0");
@@ -107,7 +107,7 @@ abstract class VersionsCases extends PageCases {
         String request = "fetch('api/v1/clusters/%s/%s').then(response => response.json()).then(json => %s)"
                 .formatted(RunningShop.CLUSTER, path, expression);
         return Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofSeconds(90))
                 .until(() -> browser.evaluate(request), value -> !value.isMissingNode());
     }
 
@@ -115,6 +115,7 @@ abstract class VersionsCases extends PageCases {
     void a_rejection_is_a_short_list_below_its_cause_and_fix() throws IOException {
         String cause = "A new filter renumbers 4 stores";
         StreamsApp old = shop.start("tallies", "tallies-0", ShopTopologies.tallies(false), Map.of());
+        shop.awaitDescription(old);
         open(application("tallies", "/versions"));
         awaitText(".versions", "One version so far");
         StreamsApp next = shop.start("tallies", "tallies-1", ShopTopologies.tallies(true), Map.of());

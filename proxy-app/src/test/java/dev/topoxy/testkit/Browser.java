@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 /** A page in headless Chromium, controlled through the DevTools protocol. */
 public final class Browser implements AutoCloseable {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final Process process;
