@@ -45,6 +45,15 @@ class DiscoveryIT {
         return setup;
     }
 
+    private ProxyProcess startProxy(KafkaCluster cluster) {
+        return ProxyProcess.inFrontOf(
+                cluster.bootstrap(),
+                directory.resolve("proxy.log"),
+                "--discover",
+                "--admin-listen",
+                "127.0.0.1:" + adminPort);
+    }
+
     private static void await(ThrowingRunnable assertions) {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(500))
@@ -61,12 +70,7 @@ class DiscoveryIT {
         ShownApplication shown = new ShownApplication(adminPort, "found");
         try (StreamsApp first = StreamsApp.start(classic);
                 StreamsApp second = StreamsApp.start(streams);
-                ProxyProcess proxy = ProxyProcess.inFrontOf(
-                        cluster.bootstrap(),
-                        directory.resolve("proxy.log"),
-                        "--discover",
-                        "--admin-listen",
-                        shown.admin())) {
+                ProxyProcess proxy = startProxy(cluster)) {
             first.produce(20);
             second.produce(20);
             await(() -> {
@@ -101,14 +105,8 @@ class DiscoveryIT {
     @Test
     void an_old_broker_passes_the_doctor_and_shows_its_applications() throws Exception {
         KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V3_9);
-        ShownApplication shown = new ShownApplication(adminPort, "found");
         try (StreamsApp application = StreamsApp.start(create(cluster, "found").withSettings(CLASSIC));
-                ProxyProcess proxy = ProxyProcess.inFrontOf(
-                        cluster.bootstrap(),
-                        directory.resolve("proxy.log"),
-                        "--discover",
-                        "--admin-listen",
-                        shown.admin())) {
+                ProxyProcess proxy = startProxy(cluster)) {
             application.produce(20);
             List<String> options =
                     List.of("--bootstrap-servers", cluster.bootstrap(), "--listen", proxy.bootstrap(), "--discover");
