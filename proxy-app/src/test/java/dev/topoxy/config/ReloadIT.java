@@ -70,7 +70,9 @@ class ReloadIT {
     @AfterEach
     void stop() throws Exception {
         proxy.close();
-        brokers.admin().deleteTopics(List.of(TOPIC)).all().get(30, TimeUnit.SECONDS);
+        try (Admin direct = brokers.admin()) {
+            direct.deleteTopics(List.of(TOPIC)).all().get(30, TimeUnit.SECONDS);
+        }
     }
 
     private String yaml(String... clusters) {

@@ -117,6 +117,8 @@ class DeploymentFaultsIT {
         load.awaitEachCountedOnce();
         assertThat(old).allSatisfy(each -> assertThat(each.failure()).isEmpty());
         assertThat(changed).allSatisfy(each -> assertThat(each.failure()).isEmpty());
+        // Without the proxy, an instance cannot end its transaction, and outlives the timeout of its close.
+        stopInstances();
     }
 
     private KafkaBroker coordinator(DeployedApplication application) throws Exception {
