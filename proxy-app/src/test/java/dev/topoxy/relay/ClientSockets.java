@@ -7,18 +7,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/** Continuously records the remote ports of this JVM's sockets, as reported by the kernel. */
+/**
+ * Continuously records the remote ports of the sockets that this JVM opens from now on, as reported by the kernel. Older
+ * sockets belong to other clients.
+ */
 final class ClientSockets implements AutoCloseable {
 
     private static final int PERIOD_MS = 20;
 
+    private final Set<String> olderInodes;
     private final Set<Integer> remotePorts = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
 
-    private ClientSockets() {}
+    private ClientSockets() throws IOException {
+        olderInodes =
+                OpenSockets.tcpInThisJvm().stream().map(OpenSockets.Tcp::inode).collect(Collectors.toSet());
+    }
 
-    static ClientSockets watch() {
+    static ClientSockets watch() throws IOException {
         ClientSockets sockets = new ClientSockets();
         sockets.observer.scheduleAtFixedRate(sockets::sample, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
         return sockets;
@@ -31,7 +39,9 @@ final class ClientSockets implements AutoCloseable {
 
     private void sample() {
         try {
-            OpenSockets.tcpInThisJvm().forEach(socket -> remotePorts.add(socket.remotePort()));
+            OpenSockets.tcpInThisJvm().stream()
+                    .filter(socket -> !olderInodes.contains(socket.inode()))
+                    .forEach(socket -> remotePorts.add(socket.remotePort()));
         } catch (IOException e) {
             // An invalid port makes the assertions of the test fail.
             remotePorts.add(-1);
