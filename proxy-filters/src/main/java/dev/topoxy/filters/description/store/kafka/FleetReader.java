@@ -158,7 +158,10 @@ final class FleetReader implements Reader {
 
     @Override
     public void close() {
-        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
-        lookup.close();
+        try {
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+        } finally {
+            lookup.close();
+        }
     }
 }

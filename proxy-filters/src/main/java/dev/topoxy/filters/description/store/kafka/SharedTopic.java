@@ -369,6 +369,8 @@ final class SharedTopic implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // Unlike a reader, an admin client that waits for the brokers cannot be woken up.
+        thread.interrupt();
         completions.shutdown();
     }
 }
