@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class PluginCalls implements AutoCloseable {
     private final Duration timeout;
     private final int queue;
     private final PluginListener listener;
+    private final LongSupplier nanoTime;
     private final ThreadPoolExecutor pool;
     private final Semaphore pushes;
     private final Semaphore others;
@@ -79,11 +81,13 @@ final class PluginCalls implements AutoCloseable {
             Duration timeout,
             int threads,
             int queue,
-            PluginListener listener) {
+            PluginListener listener,
+            LongSupplier nanoTime) {
         this.plugin = plugin;
         this.timeout = timeout;
         this.queue = queue;
         this.listener = listener;
+        this.nanoTime = nanoTime;
         var number = new AtomicInteger();
         pool = new ThreadPoolExecutor(
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
@@ -107,7 +111,7 @@ final class PluginCalls implements AutoCloseable {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         boolean wasWarm = warm;
-        long start = System.nanoTime();
+        long start = nanoTime.getAsLong();
         boolean failed = true;
         thread.setContextClassLoader(plugin.loader());
         try {
@@ -119,7 +123,7 @@ final class PluginCalls implements AutoCloseable {
             return false;
         } finally {
             thread.setContextClassLoader(before);
-            long nanos = System.nanoTime() - start;
+            long nanos = nanoTime.getAsLong() - start;
             listener.called(PluginOperation.REQUIRES_PUSH, nanos, failed);
             if (wasWarm) {
                 reportIfBlocking(nanos);
@@ -157,14 +161,14 @@ final class PluginCalls implements AutoCloseable {
             String groupId,
             Supplier<@Nullable CompletableFuture<T>> call) {
         var promise = new CompletableFuture<T>();
-        long start = System.nanoTime();
+        long start = nanoTime.getAsLong();
         var timer = new CompletableFuture<Boolean>();
         Runnable abort = () -> promise.completeExceptionally(closing());
         aborts.add(abort);
         CompletableFuture<T> result = promise.whenComplete((value, failure) -> {
             aborts.remove(abort);
             timer.cancel(false);
-            listener.called(operation, System.nanoTime() - start, failure != null);
+            listener.called(operation, nanoTime.getAsLong() - start, failure != null);
             if (failure != null) {
                 logFailure(operation, context, groupId, PluginFailures.cause(failure));
             }

@@ -119,7 +119,8 @@ public final class ReloadableService implements TopologyDescriptionService {
                         setup.settings().pluginTimeout(),
                         setup.settings().pluginThreads(),
                         setup.settings().pluginQueue(),
-                        listener),
+                        listener,
+                        System::nanoTime),
                 setup.openLineage()
                         .map(catalog ->
                                 new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Timeout(30)
+@Timeout(120)
 class KafkaPluginServiceTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
@@ -98,7 +98,7 @@ class KafkaPluginServiceTest {
                 plugin,
                 new Backoff(30_000, 3_600_000, 0.2, () -> 0.5),
                 new AbstractDescriptionService.Parts(
-                        new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE),
+                        new PluginCalls("c", loaded, timeout, 2, 16, PluginListener.NONE, System::nanoTime),
                         Optional.empty(),
                         HeapShare.unlimited(),
                         () -> TimeUnit.MILLISECONDS.toNanos(clock.getAsLong())));

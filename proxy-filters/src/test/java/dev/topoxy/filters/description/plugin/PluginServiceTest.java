@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ class PluginServiceTest {
     private final List<PluginService> opened = new ArrayList<>();
 
     private final HeapShare share = HeapShare.ofBytes(4 << 20);
+    private final AtomicLong now = new AtomicLong();
 
     private PluginService service(Duration timeout, int threads, int queue) {
         return service(timeout, threads, queue, getClass().getClassLoader());
@@ -69,7 +71,7 @@ class PluginServiceTest {
         var service = new PluginService(
                 plugin,
                 new AbstractDescriptionService.Parts(
-                        new PluginCalls("c", loaded, timeout, threads, queue, listener),
+                        new PluginCalls("c", loaded, timeout, threads, queue, listener, now::get),
                         Optional.empty(),
                         share,
                         System::nanoTime));
@@ -103,7 +105,7 @@ class PluginServiceTest {
         var service = service(LONG, 1, 1);
         Callable<Boolean> quick = () -> false;
         Callable<Boolean> slow = () -> {
-            Thread.sleep(20);
+            now.addAndGet(Duration.ofMillis(20).toNanos());
             return false;
         };
         try (var log = new LogLines(PluginCalls.class)) {
@@ -111,9 +113,10 @@ class PluginServiceTest {
             decide(service, 3);
             plugin.required = quick;
             decide(service, 1);
+            plugin.required = slow;
+            decide(service, 2);
             assertThat(log.warnings()).isEmpty();
 
-            plugin.required = slow;
             decide(service, 10);
             assertThat(log.warnings()).singleElement().asString().contains("repeatedly blocks in requiresTopologyPush");
         }
@@ -363,10 +366,7 @@ class PluginServiceTest {
     void a_plugin_that_blocks_the_event_loop_is_logged_once() {
         var service = service(LONG, 1, 1);
         plugin.required = () -> {
-            long end = System.nanoTime() + Duration.ofMillis(6).toNanos();
-            while (System.nanoTime() < end) {
-                Thread.onSpinWait();
-            }
+            now.addAndGet(Duration.ofMillis(6).toNanos());
             return true;
         };
         try (var log = new LogLines(PluginCalls.class)) {

@@ -26,7 +26,7 @@ public final class ScriptedBackend extends AbstractDescriptionService {
     public static TopologyDescriptionService of(
             ScriptedService script, Optional<LineageExporter> lineage, HeapShare groups, LongSupplier nanoTime) {
         var loaded = new LoadedPlugin("scripted", script, ScriptedBackend.class.getClassLoader(), () -> {});
-        var calls = new PluginCalls("c", loaded, Duration.ofSeconds(30), 1, 1, PluginListener.NONE);
+        var calls = new PluginCalls("c", loaded, Duration.ofSeconds(30), 1, 1, PluginListener.NONE, System::nanoTime);
         return new ScriptedBackend(script, new Parts(calls, lineage, groups, nanoTime));
     }
 

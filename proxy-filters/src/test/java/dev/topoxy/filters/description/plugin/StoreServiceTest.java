@@ -37,7 +37,13 @@ class StoreServiceTest {
         store.configure(config);
         var loaded = new LoadedPlugin("store", store, getClass().getClassLoader(), () -> {});
         var calls = new PluginCalls(
-                "c", loaded, Duration.ofSeconds(30), 1, 4, (operation, nanos, failed) -> called.add(operation));
+                "c",
+                loaded,
+                Duration.ofSeconds(30),
+                1,
+                4,
+                (operation, nanos, failed) -> called.add(operation),
+                now::get);
         return new StoreService(
                 store, new AbstractDescriptionService.Parts(calls, Optional.empty(), HeapShare.unlimited(), now::get));
     }
