@@ -47,10 +47,14 @@ final class FakeCatalog implements AutoCloseable {
         return this;
     }
 
-    /** Delays all responses until the server is closed. */
+    /** Delays all responses until {@link #release}, or until the server is closed. */
     FakeCatalog hanging() {
         hanging = true;
         return this;
+    }
+
+    void release() {
+        released.countDown();
     }
 
     URI url() {
@@ -83,7 +87,7 @@ final class FakeCatalog implements AutoCloseable {
 
     @Override
     public void close() {
-        released.countDown();
+        release();
         server.stop(0);
         threads.shutdownNow();
     }

@@ -79,11 +79,12 @@ class LineageExporterTest {
 
     @Test
     void an_event_that_the_catalog_fails_on_does_not_hold_up_the_others() throws Exception {
-        try (var catalog = new FakeCatalog().returning(500, 500, 500, 500, 500, 500)) {
+        try (var catalog = new FakeCatalog().hanging().returning(500, 500, 500, 500, 500, 500)) {
             LineageExporter exporter = exporter(catalog.url(), 10);
 
             push(exporter, "one");
             push(exporter, "two");
+            catalog.release();
 
             awaitRequests(catalog, 8);
             assertThat(catalog.received().subList(0, 6))
