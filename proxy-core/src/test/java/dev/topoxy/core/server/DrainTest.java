@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.junit.jupiter.api.Test;
@@ -247,16 +250,36 @@ class DrainTest {
 
     @Test
     void clients_can_still_connect_during_the_shutdown_delay() throws Exception {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
         try (LogCapture log = LogCapture.of(Drain.class);
                 ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
                 TestProxy proxy = TestProxy.of(broker)) {
-            CompletableFuture<Void> drain = drain(proxy, Duration.ofSeconds(2), NEVER);
+            Future<?> drain = thread.submit(() -> {
+                proxy.server().drain(new DrainSettings(NEVER, NEVER));
+                return null;
+            });
             await().until(() -> !log.lines().isEmpty());
+
             try (Wire client = proxy.connect()) {
                 assertServes(client, 1);
                 assertThat(drain).isNotDone();
-                assertClosedGracefully(client);
             }
+        } finally {
+            thread.shutdownNow();
+        }
+    }
+
+    @Test
+    void connections_are_closed_gracefully_after_the_shutdown_delay() throws Exception {
+        try (ScriptedBroker broker = ScriptedBroker.responding(BrokerResponses::echo);
+                TestProxy proxy = TestProxy.of(broker);
+                Wire client = proxy.connect()) {
+            assertServes(client, 1);
+
+            CompletableFuture<Void> drain = drain(proxy, Duration.ofMillis(100), NEVER);
+
+            assertClosedGracefully(client);
+            client.close();
             assertEnds(drain);
         }
     }

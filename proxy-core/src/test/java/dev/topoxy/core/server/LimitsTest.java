@@ -225,6 +225,9 @@ class LimitsTest {
             for (int i = 0; i < clients; i++) {
                 Wire wire = proxy.connect();
                 wires.add(wire);
+                assertServes(wire, 0);
+            }
+            for (Wire wire : wires) {
                 // All clients begin a request before the first one completes it.
                 wire.send(Arrays.copyOf(request, 100_000));
             }

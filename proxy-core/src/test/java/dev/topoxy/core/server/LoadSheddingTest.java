@@ -11,6 +11,7 @@ import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.TlsFixture;
 import dev.topoxy.core.testkit.Wire;
+import io.netty.channel.EventLoop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -65,10 +66,13 @@ class LoadSheddingTest {
                 Wire slow = new Wire(TlsFixture.connect(fixture.context(), proxy.port(), ""))) {
             slow.send(Frames.opaqueRequest(API, 0, 1, 1));
             awaitStalled(proxy, 1);
+            EventLoop eventLoop = proxy.server().sessions().get(0).eventLoop();
 
             new LoadShedding(proxy.server()::sessions, new DirectMemory(() -> 90, 100)).shed(1);
 
-            await().atMost(Duration.ofSeconds(2)).until(() -> proxy.server().sessionCount() == 0);
+            // One task finds the slowest reader, and a second one closes it.
+            eventLoop.submit(() -> {}).sync();
+            assertThat(eventLoop.submit(proxy.server()::sessionCount).get()).isZero();
         }
     }
 

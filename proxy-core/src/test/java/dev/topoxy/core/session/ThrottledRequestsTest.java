@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that a client that keeps the garbage collector busy does not delay other clients. */
 class ThrottledRequestsTest extends AbstractFilteredRelayTest {
 
-    /** The size of a request for which a throttled client waits three seconds, if all of its bytes are zero. */
-    private static final int COSTLY_BYTES = 30_000;
+    /** The size of a request for which a throttled client waits almost a minute, if all of its bytes are zero. */
+    private static final int COSTLY_BYTES = 500_000;
 
     private final Throttle throttle = TestProxy.HEAP.requests().throttle();
     private final List<String> handled = new CopyOnWriteArrayList<>();
@@ -88,6 +88,7 @@ class ThrottledRequestsTest extends AbstractFilteredRelayTest {
                 await().until(() -> !log.lines().isEmpty());
 
                 other.send(heartbeat("other", COSTLY_BYTES, 0)).read();
+                stopThrottling();
 
                 assertThat(errorOf(throttled.read())).isZero();
                 assertThat(Frames.correlationId(throttled.read())).isEqualTo(2);
@@ -104,7 +105,7 @@ class ThrottledRequestsTest extends AbstractFilteredRelayTest {
                 TestProxy proxy = throttlingProxy(broker, 1);
                 Wire throttled = connectThrottled(proxy, "127.0.0.3");
                 Wire other = proxy.connect()) {
-            throttled.send(heartbeat("throttled", 500_000, 0));
+            throttled.send(heartbeat("throttled", COSTLY_BYTES, 0));
             await().until(() -> !log.lines().isEmpty());
 
             other.send(heartbeat("other", 300_000, 'x')).read();
