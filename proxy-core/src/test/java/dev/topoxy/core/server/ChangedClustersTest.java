@@ -102,6 +102,7 @@ class ChangedClustersTest {
             proxy.prepare(List.of(cluster("kept", first, 0)), TestProxy.LIMITS).commit(DEADLINE);
 
             assertThat(removed.ended()).isTrue();
+            removed.close();
             assertThat(serves(kept)).isTrue();
             assertThatThrownBy(() -> Wire.to(ports.get(2))).isInstanceOf(IOException.class);
             await().until(() -> proxy.sessionCount() == 1);

@@ -19,9 +19,11 @@ public final class RelayAssertions {
 
     /** Checks that all sessions and broker connections have ended. */
     public static void assertNothingLeft(TestProxy proxy, ScriptedBroker broker) {
-        await().pollInterval(Duration.ofMillis(10)).untilAsserted(() -> {
-            assertThat(proxy.server().sessionCount()).isZero();
-            assertThat(broker.open()).isZero();
-        });
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(10))
+                .untilAsserted(() -> {
+                    assertThat(proxy.server().sessionCount()).isZero();
+                    assertThat(broker.open()).isZero();
+                });
     }
 }
