@@ -41,7 +41,9 @@ class RunningProxyTest {
                 clusters:
                   - bootstrap.servers: 127.0.0.1:%d
                     listen: 127.0.0.1:%d
-                    topology.description: {group.streams.topology.description.class: kafka}
+                    topology.description:
+                      group.streams.topology.description.class: kafka
+                      plugin.config: {start.timeout.ms: 100}
                 """.formatted(admin, silentBroker.getLocalPort(), FreePorts.consecutive(62));
             RunningProxy proxy = RunningProxy.start(new ConfigLoader(home, Map.of()).fromText("test.yaml", config));
             try (proxy) {
