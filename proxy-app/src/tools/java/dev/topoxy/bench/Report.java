@@ -84,6 +84,7 @@ final class Report {
                 HaProxy.NAME,
                 CommandProxy.BASELINE,
                 subject.replaceFirst("Topoxy \\w+, ", "empty main, "),
+                subject.replaceFirst("Topoxy \\w+, JDK", CommandProxy.BASELINE + ", JDK"),
                 subject.replace(", 10000 groups", ", 10 groups"),
                 subject.replaceFirst("sidecar among \\d+", "sidecar among 5"));
         return samples.subjects(workload).stream()

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.locks.LockSupport;
 
@@ -28,22 +29,31 @@ final class StartMeasurement {
     private final Testbed testbed;
     private final BenchResults samples;
 
+    private record Subject(String name, Path distribution, String profile) {}
+
     StartMeasurement(Testbed testbed, BenchResults samples) {
         this.testbed = testbed;
         this.samples = samples;
     }
 
-    /** Creates the CDS archive of the installation for each JDK, as described in its documentation. */
+    /** Creates the CDS archive of each distribution for each JDK, as described in its documentation. */
     void prepare() throws IOException {
-        for (Path jdk : testbed.options().jdks()) {
-            try (ChildJvm jvm = ChildJvm.startScript(
-                    "share-classes",
-                    List.of(System.getProperty("topoxy.distribution", "") + "/bin/share-classes"),
-                    Map.of("JAVA_HOME", jdk.toString()),
-                    testbed.directory().resolve("share-classes.log"))) {
-                if (jvm.exitCode(120) != 0) {
-                    throw new IllegalStateException(jvm.logTail());
-                }
+        for (Path distribution :
+                subjects().stream().map(Subject::distribution).distinct().toList()) {
+            for (Path jdk : testbed.options().jdks()) {
+                shareClasses(distribution, jdk);
+            }
+        }
+    }
+
+    private void shareClasses(Path distribution, Path jdk) throws IOException {
+        try (ChildJvm jvm = ChildJvm.startScript(
+                "share-classes",
+                List.of(distribution + "/bin/share-classes"),
+                Map.of("JAVA_HOME", jdk.toString()),
+                testbed.directory().resolve("share-classes.log"))) {
+            if (jvm.exitCode(120) != 0) {
+                throw new IllegalStateException(jvm.logTail());
             }
         }
     }
@@ -57,21 +67,35 @@ final class StartMeasurement {
                 empty = Math.min(empty, emptyMain(jdk));
             }
             samples.add(new Sample(Workloads.START, "empty main, " + java, round, BenchMetric.START_MILLIS, empty));
-            for (String profile : TopoxyRoute.PROFILES) {
-                String subject = "Topoxy " + profile + ", " + java;
-                measure(jdk, profile)
+            for (Subject subject : subjects()) {
+                String name = subject.name + ", " + java;
+                measure(jdk, subject)
                         .forEach((metric, value) ->
-                                samples.add(new Sample(Workloads.START, subject, round, metric, value)));
+                                samples.add(new Sample(Workloads.START, name, round, metric, value)));
             }
         }
     }
 
-    private Map<BenchMetric, Double> measure(Path jdk, String profile) {
+    private List<Subject> subjects() {
+        Path own = Path.of(System.getProperty("topoxy.distribution", ""));
+        Optional<Path> baseline = testbed.options().baseline();
+        if (baseline.isPresent()) {
+            String profile = TopoxyRoute.DEFAULT_PROFILE;
+            return List.of(
+                    new Subject("Topoxy " + profile, own, profile),
+                    new Subject(CommandProxy.BASELINE, baseline.get(), profile));
+        }
+        return TopoxyRoute.PROFILES.stream()
+                .map(profile -> new Subject("Topoxy " + profile, own, profile))
+                .toList();
+    }
+
+    private Map<BenchMetric, Double> measure(Path jdk, Subject subject) {
         Map<BenchMetric, Double> results = new EnumMap<>(BenchMetric.class);
         for (int i = 1; i <= STARTS_PER_ROUND; i++) {
             String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
             long start = System.nanoTime();
-            try (ChildJvm jvm = launch(jdk, profile, listen)) {
+            try (ChildJvm jvm = launch(jdk, subject, listen)) {
                 awaitResponse(listen, jvm);
                 results.merge(BenchMetric.START_MILLIS, (System.nanoTime() - start) / NANOS_PER_MILLI, Math::min);
                 if (i == STARTS_PER_ROUND) {
@@ -93,14 +117,13 @@ final class StartMeasurement {
         return release.getProperty("JAVA_VERSION", "of an unknown version").replace("\"", "");
     }
 
-    private ChildJvm launch(Path jdk, String profile, String listen) {
-        String home = System.getProperty("topoxy.distribution", "");
+    private ChildJvm launch(Path jdk, Subject subject, String listen) {
         return ChildJvm.startScript(
                 "topoxy",
                 List.of(
-                        home + "/bin/topoxy",
+                        subject.distribution + "/bin/topoxy",
                         "--profile",
-                        profile,
+                        subject.profile,
                         "--bootstrap-servers",
                         testbed.direct(),
                         "--listen",
