@@ -4,7 +4,8 @@
  * {@link Problem}s in a snapshot, and {@link ProblemHistory} decides which of them have lasted long enough to report.
  * {@link GroupCatalog} lists the groups with their stored descriptions.
  *
- * <p>To add a problem, for example one that is based on an error code in Produce:
+ * <p>A problem that is based on an error code, for example in Produce, is an entry in {@code ErrorCatalog}, which {@code
+ * ErrorDiagnosis} applies. To add a problem with other evidence:
  *
  * <ol>
  *   <li>Get the evidence. Nothing here reads the wire: an observer in a lower package, such as {@code traffic}, keeps it
