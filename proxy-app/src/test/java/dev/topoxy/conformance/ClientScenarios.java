@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -41,8 +42,7 @@ final class ClientScenarios {
                     String group = run.group("fail-permanent-");
                     try (StreamsApp app = start(run, group, Topologies::orders);
                             Admin admin = run.target().admin()) {
-                        awaitStable(admin, app);
-                        StreamsGroupDescription seen = NativeTopology.describe(admin, group);
+                        StreamsGroupDescription seen = await(admin, app, ClientScenarios::isStable);
                         run.expect(StreamsGroupTopologyDescriptionStatus.NOT_STORED, seen.topologyDescriptionStatus());
                     }
                 }),
@@ -55,7 +55,7 @@ final class ClientScenarios {
         String group = run.group();
         try (Admin admin = run.target().admin()) {
             try (StreamsApp app = start(run, group, Topologies::orders)) {
-                StreamsGroupDescription seen = awaitStable(admin, app);
+                StreamsGroupDescription seen = awaitDescribed(admin, app);
                 run.record("admin", seen.topologyDescription().toString());
                 run.record("admin status", seen.topologyDescriptionStatus().toString());
                 GroupDescriptions.expectForApplication(GroupDescriptions.AVAILABLE, run, group);
@@ -76,7 +76,8 @@ final class ClientScenarios {
             try (StreamsApp app = start(run, run.group(), topology);
                     Admin admin = run.target().admin()) {
                 run.record(
-                        "admin", awaitStable(admin, app).topologyDescription().toString());
+                        "admin",
+                        awaitDescribed(admin, app).topologyDescription().toString());
                 GroupDescriptions.expectForApplication(GroupDescriptions.AVAILABLE, run, run.group());
             }
         });
@@ -97,12 +98,23 @@ final class ClientScenarios {
         return StreamsApp.start(setup);
     }
 
-    private static StreamsGroupDescription awaitStable(Admin admin, StreamsApp app) {
+    private static boolean isStable(StreamsGroupDescription seen) {
+        return seen.groupState() == GroupState.STABLE;
+    }
+
+    /** A group can be stable before its member has pushed the description. */
+    private static StreamsGroupDescription awaitDescribed(Admin admin, StreamsApp app) {
+        return await(
+                admin, app, seen -> isStable(seen) && seen.topologyDescription().isPresent());
+    }
+
+    private static StreamsGroupDescription await(
+            Admin admin, StreamsApp app, Predicate<StreamsGroupDescription> condition) {
         String group = app.setup().applicationId();
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> NativeTopology.describe(admin, group), seen -> seen.groupState() == GroupState.STABLE);
+                .until(() -> NativeTopology.describe(admin, group), condition);
     }
 
     private static void tool(ScenarioRun run, String... arguments) {

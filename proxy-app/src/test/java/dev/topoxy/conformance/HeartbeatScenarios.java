@@ -2,6 +2,7 @@ package dev.topoxy.conformance;
 
 import dev.topoxy.testkit.RawClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
@@ -9,7 +10,9 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.Awaitility;
 
 /** Joins, heartbeats and departures of members, and the push requests in the responses. */
 final class HeartbeatScenarios {
@@ -169,7 +172,7 @@ final class HeartbeatScenarios {
                 sent(
                         "heartbeat-with-missing-source-topic",
                         request -> request.setTopology(Requests.topology(0, "conformance-missing"))),
-                sent("heartbeat-with-missing-internal-topic", HeartbeatScenarios::withMissingInternalTopic),
+                new Scenario("heartbeat-with-missing-internal-topic", HeartbeatScenarios::missingInternalTopic),
                 sent("heartbeat-with-topic-pattern", request -> {
                     request.topology().subtopologies().get(0).setSourceTopicRegex(List.of("conformance-in.*"));
                     return request;
@@ -243,6 +246,26 @@ final class HeartbeatScenarios {
         newer.push(5, SampleDescriptions.small());
         older.heartbeat();
         newer.heartbeat();
+        GroupDescriptions.of(run, run.group());
+    }
+
+    /**
+     * The broker creates the topic in the background. Its responses in the meantime are not compared, because they may
+     * or may not report that a second attempt has found the topic.
+     */
+    private static void missingInternalTopic(ScenarioRun run) throws IOException {
+        ScenarioMember member = ScenarioMember.of(run, run.group());
+        StreamsGroupHeartbeatResponseData waiting =
+                member.send(withMissingInternalTopic(Requests.join(run.group(), member.id())));
+        run.expect(
+                "Internal topics are missing: conformance-changelog",
+                waiting.status().get(0).statusDetail());
+        GroupDescriptions.of(run, run.group());
+        StreamsGroupHeartbeatResponseData assigned = Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(member::unrecordedHeartbeat, response -> response.memberEpoch() != waiting.memberEpoch());
+        run.record(assigned, 1);
+        run.expect(List.of(0, 1), assigned.activeTasks().get(0).partitions());
         GroupDescriptions.of(run, run.group());
     }
 
