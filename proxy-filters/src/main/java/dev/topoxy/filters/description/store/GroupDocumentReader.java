@@ -1,0 +1,304 @@
+package dev.topoxy.filters.description.store;
+
+import static dev.topoxy.filters.description.store.GroupDocumentJson.BASE_ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.CLIENT_ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.DESCRIPTION;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.DIGEST;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.EPOCH;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.FORMAT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.GROUP_ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.LAST_SEEN;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.MEMBER_ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.NEWEST_FORMAT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.OBSERVED;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.OBSERVED_AT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.PRINCIPAL;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.PUBLISHED;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.REASON;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.REJECTED;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.STORED_AT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.TOPICS;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.VERSIONS;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one document in the format of {@link GroupDocumentJson} from a parser, within a limit for the heap. */
+final class GroupDocumentReader {
+
+    private static final Set<String> HEADER = Set.of(FORMAT, GROUP_ID, LAST_SEEN);
+
+    private static final Set<String> VERSION_TEXTS =
+            Set.of(ID, BASE_ID, DIGEST, EPOCH, STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL);
+
+    /** Stands for the description that the reader of a summary has skipped. */
+    private static final PackedJson SKIPPED = PackedJson.of(new byte[0]);
+
+    /** The number of versions to read for a summary. It needs the fields of the newest one, but no description. */
+    private static final int SUMMARY = 0;
+
+    private final JsonParser json;
+    private final int maxVersions;
+    private final long maxHeapBytes;
+    private final Fields header = new Fields();
+    private final List<DescriptionVersion> versions = new ArrayList<>();
+    private final List<RejectedVersion> rejected = new ArrayList<>();
+    private final List<DescriptionVersion> observed = new ArrayList<>();
+    private final List<DescriptionVersion> published = new ArrayList<>();
+    private long heapBytes;
+    private int versionCount;
+
+    GroupDocumentReader(JsonParser json, int maxVersions, long maxHeapBytes) {
+        this.json = json;
+        this.maxVersions = maxVersions;
+        this.maxHeapBytes = maxHeapBytes;
+    }
+
+    /** Returns the summary of the document, or empty if it has a newer format. */
+    static Optional<GroupSummary> summary(JsonParser json, long maxHeapBytes)
+            throws IOException, DamagedDocumentException {
+        var reader = new GroupDocumentReader(json, SUMMARY, maxHeapBytes);
+        return reader.document()
+                .map(document -> document.summary(document.current().isPlaceholder() ? 0 : reader.versionCount));
+    }
+
+    /** Returns the document, or empty if it has a newer format. */
+    Optional<GroupDocument> document() throws IOException, DamagedDocumentException {
+        json.nextToken();
+        startObject();
+        while (!isComplete() && json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            JsonToken value = json.nextToken();
+            if (name.equals(VERSIONS) && value == JsonToken.START_ARRAY) {
+                readVersions();
+            } else if (name.equals(REJECTED) && value == JsonToken.START_ARRAY) {
+                readRejected();
+            } else if ((name.equals(OBSERVED) || name.equals(PUBLISHED)) && value == JsonToken.START_ARRAY) {
+                readUnpushed(name.equals(OBSERVED) ? observed : published);
+            } else if (HEADER.contains(name) || name.equals(OBSERVED_AT)) {
+                header.readText(name);
+            } else if (List.of(VERSIONS, REJECTED, OBSERVED, PUBLISHED).contains(name)) {
+                json.skipChildren();
+            } else {
+                header.readUnknown(name);
+            }
+            if (name.equals(FORMAT) && isNewer()) {
+                break;
+            }
+        }
+        if (isNewer()) {
+            return Optional.empty();
+        }
+        if (!isComplete() && json.nextToken() != null) {
+            throw new DamagedDocumentException("unexpected content after the document");
+        }
+        return Optional.of(new GroupDocument(
+                header.text(GROUP_ID),
+                Instant.parse(header.text(LAST_SEEN)),
+                versions,
+                rejected,
+                observedHistory(),
+                new UnknownFields(header.unknown)));
+    }
+
+    private ObservedHistory observedHistory() {
+        published.removeIf(version -> version.origin() != Origin.PUBLISHED);
+        if (observed.isEmpty() && published.isEmpty()) {
+            return ObservedHistory.NONE;
+        }
+        return new ObservedHistory(
+                unlessIncomplete(() -> Instant.parse(header.text(OBSERVED_AT))).orElse(Instant.EPOCH),
+                observed,
+                published);
+    }
+
+    private boolean isNewer() {
+        return Integer.parseInt(header.text(FORMAT)) > NEWEST_FORMAT;
+    }
+
+    /** Returns whether the rest of the document can be skipped. */
+    private boolean isComplete() {
+        return maxVersions == 1 && !versions.isEmpty() && header.texts.keySet().containsAll(HEADER);
+    }
+
+    private void readVersions() throws IOException {
+        while (!isComplete() && json.nextToken() != JsonToken.END_ARRAY) {
+            versionCount++;
+            if (versions.isEmpty() || versions.size() < maxVersions) {
+                versions.add(readVersion(Set.of()).version(Origin.PUSHED));
+            } else if (skipVersion()) {
+                versionCount--;
+            }
+        }
+    }
+
+    /** Returns whether the skipped version is the placeholder, which an earlier release keeps when it stores a push. */
+    private boolean skipVersion() throws IOException {
+        if (!json.isExpectedStartObjectToken()) {
+            json.skipChildren();
+            return false;
+        }
+        boolean hasNoTime = false;
+        boolean isEmpty = false;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            hasNoTime |= name.equals(STORED_AT) && Instant.EPOCH.toString().equals(json.getText());
+            isEmpty |= name.equals(DIGEST)
+                    && DescriptionVersion.PLACEHOLDER.digest().equals(json.getText());
+            json.skipChildren();
+        }
+        return hasNoTime && isEmpty;
+    }
+
+    /** Skips incomplete entries, which must not cost a group the versions that have run. */
+    private void readRejected() throws IOException {
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (maxVersions > 1 && json.isExpectedStartObjectToken()) {
+                Fields fields = readVersion(Set.of(REASON));
+                unlessIncomplete(() -> new RejectedVersion(fields.version(Origin.PUSHED), fields.text(REASON)))
+                        .ifPresent(rejected::add);
+            } else {
+                json.skipChildren();
+            }
+        }
+    }
+
+    /** Skips incomplete entries, like {@link #readRejected}. */
+    private void readUnpushed(List<DescriptionVersion> into) throws IOException {
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (maxVersions != 1 && json.isExpectedStartObjectToken()) {
+                Fields fields = readVersion(Set.of(TOPICS));
+                unlessIncomplete(() -> fields.version(fields.description == null ? Origin.OBSERVED : Origin.PUBLISHED))
+                        .ifPresent(into::add);
+            } else {
+                json.skipChildren();
+            }
+        }
+    }
+
+    private static <T> Optional<T> unlessIncomplete(Supplier<T> entry) {
+        try {
+            return Optional.of(entry.get());
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** @param optional the fields that only this kind of version has */
+    private Fields readVersion(Set<String> optional) throws IOException {
+        requireHeap();
+        Fields fields = new Fields();
+        startObject();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            if (name.equals(DESCRIPTION)) {
+                fields.description = readPacked();
+            } else if (name.equals(TOPICS) && optional.contains(name)) {
+                fields.topics = readPacked();
+            } else if (VERSION_TEXTS.contains(name) || optional.contains(name)) {
+                fields.readText(name);
+            } else {
+                fields.readUnknown(name);
+            }
+        }
+        heapBytes += HeapSize.of(
+                List.of(fields.texts, Optional.ofNullable(fields.description), Optional.ofNullable(fields.topics)));
+        return fields;
+    }
+
+    private PackedJson readPacked() throws IOException {
+        if (maxVersions == SUMMARY) {
+            json.skipChildren();
+            return SKIPPED;
+        }
+        return PackedJson.read(json);
+    }
+
+    /** Fails instead of returning a part of the document, which the next push would store in place of the whole. */
+    private void requireHeap() {
+        if (heapBytes > maxHeapBytes) {
+            throw new DescriptionStoreException("The stored history of the group takes more than the " + maxHeapBytes
+                    + " bytes of heap that the proxy can spare for one. It is kept unchanged. Raise -Xmx.");
+        }
+    }
+
+    private void startObject() throws IOException {
+        if (!json.isExpectedStartObjectToken()) {
+            throw new IllegalArgumentException("expected a JSON object");
+        }
+    }
+
+    /** The fields of one JSON object. Each method that reads consumes the value at which the parser is. */
+    private final class Fields {
+        private final Map<String, String> texts = new HashMap<>();
+        private final Map<String, PackedJson> unknown = new LinkedHashMap<>();
+        private @Nullable PackedJson description;
+        private @Nullable PackedJson topics;
+
+        void readText(String name) throws IOException {
+            if (json.currentToken().isScalarValue()) {
+                texts.put(name, json.getText());
+            } else {
+                json.skipChildren();
+            }
+        }
+
+        void readUnknown(String name) throws IOException {
+            if (maxVersions > 1) {
+                requireHeap();
+                PackedJson value = PackedJson.read(json);
+                unknown.put(name, value);
+                heapBytes += HeapSize.of(Map.of(name, value));
+            } else {
+                json.skipChildren();
+            }
+        }
+
+        /** Returns the value of a required field. */
+        String text(String name) {
+            String value = texts.get(name);
+            if (value == null) {
+                throw new IllegalArgumentException(name + " is missing");
+            }
+            return value;
+        }
+
+        DescriptionVersion version(Origin origin) {
+            if (origin == Origin.OBSERVED ? topics == null : description == null) {
+                throw new IllegalArgumentException(DESCRIPTION + " is missing");
+            }
+            return new DescriptionVersion(
+                    Uuid.fromString(text(ID)),
+                    Uuid.fromString(text(BASE_ID)),
+                    Integer.parseInt(text(EPOCH)),
+                    Instant.parse(text(STORED_AT)),
+                    text(MEMBER_ID),
+                    text(CLIENT_ID),
+                    text(PRINCIPAL),
+                    text(DIGEST),
+                    Objects.requireNonNullElse(description, DescriptionVersion.NO_DESCRIPTION),
+                    origin,
+                    Optional.ofNullable(topics),
+                    new UnknownFields(unknown));
+        }
+    }
+}
