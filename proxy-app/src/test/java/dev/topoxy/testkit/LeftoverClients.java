@@ -6,18 +6,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.support.descriptor.ClassSource;
-import org.junit.platform.launcher.LauncherSession;
-import org.junit.platform.launcher.LauncherSessionListener;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestIdentifier;
 
 /**
  * Prints the threads of the Kafka clients that a test class has left open. Such clients keep connecting to ports that
- * later tests use. JUnit finds this class as a service.
+ * later tests use.
  */
-public final class LeftoverClients implements LauncherSessionListener, TestExecutionListener {
+final class LeftoverClients {
 
     private static final Pattern CLIENT_THREAD = Pattern.compile(
             "kafka-(admin-client|producer-network|coordinator-heartbeat)-thread|consumer_background|-StreamThread-");
@@ -27,25 +21,17 @@ public final class LeftoverClients implements LauncherSessionListener, TestExecu
 
     private static final Set<Long> SEEN_THREAD_IDS = ConcurrentHashMap.newKeySet();
 
-    @Override
-    public void launcherSessionOpened(LauncherSession session) {
-        session.getLauncher().registerTestExecutionListeners(this);
-    }
+    private LeftoverClients() {}
 
-    @Override
-    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-        if (test.getSource().orElse(null) instanceof ClassSource source
-                && !source.getJavaClass().isMemberClass()) {
-            List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> CLIENT_THREAD.matcher(thread.getName()).find())
-                    .filter(thread -> SEEN_THREAD_IDS.add(thread.getId()))
-                    .toList();
-            awaitEnd(threads);
-            threads.stream()
-                    .filter(Thread::isAlive)
-                    .forEach(thread ->
-                            System.out.printf("%s left a client open: %s%n", source.getClassName(), thread.getName()));
-        }
+    static void report(String testClass) {
+        List<Thread> threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> CLIENT_THREAD.matcher(thread.getName()).find())
+                .filter(thread -> SEEN_THREAD_IDS.add(thread.getId()))
+                .toList();
+        awaitEnd(threads);
+        threads.stream()
+                .filter(Thread::isAlive)
+                .forEach(thread -> System.out.printf("%s left a client open: %s%n", testClass, thread.getName()));
     }
 
     private static void awaitEnd(List<Thread> threads) {

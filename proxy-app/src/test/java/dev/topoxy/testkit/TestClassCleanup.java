@@ -7,8 +7,11 @@ import org.junit.platform.launcher.LauncherSessionListener;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
-/** Stops shared brokers between test classes, and all of them after the last one. JUnit finds this class as a service. */
-public final class SharedBrokersCleanup implements LauncherSessionListener, TestExecutionListener {
+/**
+ * Reports open clients and stops unused shared brokers after each test class, and stops all brokers after the last one.
+ * JUnit finds this class as a service.
+ */
+public final class TestClassCleanup implements LauncherSessionListener, TestExecutionListener {
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
@@ -19,6 +22,7 @@ public final class SharedBrokersCleanup implements LauncherSessionListener, Test
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
         if (test.getSource().orElse(null) instanceof ClassSource source
                 && !source.getJavaClass().isMemberClass()) {
+            LeftoverClients.report(source.getClassName());
             SharedBrokers.stopLeastRecentlyUsed();
         }
     }
