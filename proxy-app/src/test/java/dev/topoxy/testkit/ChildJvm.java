@@ -77,12 +77,12 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    /** Starts a JVM. Its output is appended to the files. */
+    /** Starts a JVM. Its output is appended to that of this run of the tests in the files. */
     public static ChildJvm start(Command command) {
         return start(command.name(), command.line(), command.environment(), command.out(), command.err());
     }
 
-    /** Starts a script that replaces itself with a JVM by {@code exec}. Its output is appended to the log. */
+    /** Starts a script that replaces itself with a JVM by {@code exec}, like {@link #start(Command)}. */
     public static ChildJvm startScript(String name, List<String> line, Map<String, String> environment, Path log) {
         return start(name, line, environment, log, log);
     }
@@ -98,11 +98,21 @@ public final class ChildJvm implements AutoCloseable {
             builder.redirectError(ProcessBuilder.Redirect.appendTo(err.toFile()));
         }
         try {
+            deleteIfFromEarlierRun(out);
+            deleteIfFromEarlierRun(err);
             Process process = builder.start();
             Cleanup.track(process);
             return new ChildJvm(name, process, out, err);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Logs stay in {@code target} for people to read. A test must not take their old lines for its own. */
+    private static void deleteIfFromEarlierRun(Path output) throws IOException {
+        long started = ManagementFactory.getRuntimeMXBean().getStartTime();
+        if (Files.isRegularFile(output) && Files.getLastModifiedTime(output).toMillis() < started) {
+            Files.deleteIfExists(output);
         }
     }
 
