@@ -270,6 +270,11 @@ class OtlpForwarderTest {
     void metrics_are_dropped_when_an_unavailable_collector_has_filled_the_queue() {
         collector.stop(0);
         Payload large = metrics(300).payload();
+        // Until the worker retries its first request, it may move the whole queue into that request.
+        try (LogLines retries = new LogLines(HttpWorker.class)) {
+            forwarder.submit(large, ATTRIBUTES);
+            await().until(() -> !retries.warnings().isEmpty());
+        }
         while (outcomes.failed.get() == 0) {
             forwarder.submit(large, ATTRIBUTES);
         }
