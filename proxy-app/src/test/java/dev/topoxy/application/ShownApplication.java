@@ -50,7 +50,6 @@ final class ShownApplication {
         return MAPPER.readTree(get("/api/v1/clusters/main/applications"));
     }
 
-    /** Returns the live metrics of all applications in the Prometheus format. */
     /** Returns a response below the path of the cluster. */
     JsonNode cluster(String path) throws IOException, InterruptedException {
         return MAPPER.readTree(get("/api/v1/clusters/main" + path));
@@ -61,6 +60,7 @@ final class ShownApplication {
         return cluster("/groups/" + name + path);
     }
 
+    /** Returns the live metrics of all applications in the Prometheus format. */
     String exported() throws IOException, InterruptedException {
         return get("/metrics/applications");
     }

@@ -91,6 +91,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * @param share the heap for the stores of all clusters
      * @param clock the clock for pushes and heartbeats
      */
+    @SuppressWarnings("this-escape") // The writer only keeps the reference until a version is rejected.
     protected HistoryStore(HeapShare share, InstantSource clock) {
         this.share = share;
         this.clock = clock;
