@@ -66,6 +66,16 @@ final class ClientProperties {
         }
     }
 
+    /** Takes the given settings of a section, which have the names that Kafka's clients use. */
+    ClientProperties(SectionReader section, List<ConfigKey<?>> keys) {
+        this.upstream = section;
+        for (ConfigKey<?> key : keys) {
+            if (section.node(key.name()).orElse(null) instanceof Scalar scalar) {
+                values.put(key.name(), scalar);
+            }
+        }
+    }
+
     /** Returns whether a key is one of Kafka's, as opposed to a path into the section {@code upstream.sasl}. */
     static boolean isSecuritySetting(String key) {
         return key.equals(PROTOCOL)

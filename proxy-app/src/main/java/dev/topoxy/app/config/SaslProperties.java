@@ -4,6 +4,7 @@ import static org.apache.kafka.common.config.SaslConfigs.GSSAPI_MECHANISM;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_JAAS_CONFIG;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_MECHANISM;
+import static org.apache.kafka.common.config.SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS;
 import static org.apache.kafka.common.config.SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL;
 
 import dev.topoxy.core.broker.LoginSettings;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
+import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 
 /** The login in the {@code sasl.*} settings of a Kafka client. */
@@ -32,6 +34,9 @@ final class SaslProperties {
     private static final String USERNAME = "sasl.username";
 
     private static final String PASSWORD = "sasl.password";
+
+    /** Some guides have this setting, but Kafka's clients choose the grant by the class that retrieves tokens. */
+    private static final String GRANT_TYPE = "sasl.oauthbearer.grant.type";
 
     private static final String OAUTHBEARER = "OAUTHBEARER";
     private static final List<String> WITH_PASSWORD = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
@@ -65,6 +70,13 @@ final class SaslProperties {
                 && System.getProperty(JaasUtils.JAVA_LOGIN_CONFIG_PARAM) == null) {
             properties.warn(SASL_MECHANISM, "has no credentials, so Topoxy itself cannot log in: add sasl.jaas.config");
             return Optional.empty();
+        }
+        if (!values.getOrDefault(GRANT_TYPE, "client_credentials").equals("client_credentials")
+                && !values.containsKey(SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS)) {
+            properties.warn(
+                    GRANT_TYPE,
+                    "is ignored, because Apache Kafka has no such setting: for the grant jwt-bearer, set "
+                            + SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS + " to " + JwtBearerJwtRetriever.class.getName());
         }
         return mechanism()
                 .flatMap(mechanism -> values.containsKey(USERNAME) || values.containsKey(PASSWORD)
@@ -162,7 +174,7 @@ final class SaslProperties {
         return invalid(
                 SASL_MECHANISM,
                 "this login cannot be shared with clients: use PLAIN or SCRAM with a password, or OAUTHBEARER with a"
-                        + " token endpoint or a callback handler, or set client.login to own");
+                        + " token endpoint or a callback handler, or let clients use their own logins");
     }
 
     private Map<String, ?> jaasOptions() {

@@ -2,6 +2,7 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
+import dev.topoxy.filters.description.plugin.ClientPlugins;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.PluginLoader;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /** The login of relayed connections. Settings that also exist in Kafka have the same names. */
@@ -70,7 +72,7 @@ final class UpstreamLoginSection {
             "sasl.jaas.config",
             Types.SECRET,
             "none",
-            "Options for `sasl.login.callback.handler.class`, in the format of Kafka's setting with this name.");
+            "The credentials as Kafka's clients write them, or options for `sasl.login.callback.handler.class`.");
 
     private static final List<ConfigKey<String>> HANDLER_OPTIONS = List.of(CLIENT_HANDLER, JAAS_CONFIG);
 
@@ -111,10 +113,12 @@ final class UpstreamLoginSection {
         if (sasl.has(CALLBACK_HANDLER)) {
             return callbackHandler(sasl, mechanism, pluginsDirectory);
         }
-        HANDLER_OPTIONS.stream()
-                .filter(sasl::has)
-                .forEach(key ->
-                        sasl.error(key, "requires " + CALLBACK_HANDLER.name() + ": set that, or remove this setting"));
+        if (sasl.has(CLIENT_HANDLER)) {
+            sasl.error(CLIENT_HANDLER, "requires " + CALLBACK_HANDLER.name() + ": set that, or remove this setting");
+        }
+        if (sasl.has(JAAS_CONFIG)) {
+            return jaasLogin(sasl, pluginsDirectory);
+        }
         if (mechanism.equals(OAUTHBEARER)) {
             require(sasl, mechanism, TOKEN_ENDPOINT);
             require(sasl, mechanism, CLIENT_ID);
@@ -128,6 +132,20 @@ final class UpstreamLoginSection {
         requireSecret(sasl, mechanism, PASSWORD, PASSWORD_FILE);
         return sasl.get(USERNAME)
                 .flatMap(user -> password.map(secret -> new LoginSettings.Password(mechanism, user, secret)));
+    }
+
+    /** Reads a login in the notation of Kafka's clients, like that of a {@code client.properties}. */
+    private static Optional<LoginSettings> jaasLogin(SectionReader sasl, Optional<Path> pluginsDirectory) {
+        Stream.of(PASSWORD_FILE, CLIENT_SECRET_FILE)
+                .filter(sasl::has)
+                .forEach(key ->
+                        sasl.error(key, "cannot be combined with " + JAAS_CONFIG.name() + ": remove one of them"));
+        SaslProperties properties = new SaslProperties(new ClientProperties(
+                sasl,
+                List.of(MECHANISM, USERNAME, PASSWORD, TOKEN_ENDPOINT, CLIENT_ID, CLIENT_SECRET, SCOPE, JAAS_CONFIG)));
+        return properties
+                .read(ClientPlugins.of(pluginsDirectory))
+                .flatMap(login -> properties.forRelay(login, pluginsDirectory));
     }
 
     private static void require(SectionReader sasl, String mechanism, ConfigKey<?> key) {

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.topoxy.app.startup.Summary;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
@@ -14,16 +16,22 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.TestPluginJar;
 import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,6 +226,83 @@ class ClientPropertiesTest {
 
         // Creating a client fetches the first token.
         assertThatCode(() -> access.admin(Map.of()).close(Duration.ZERO)).doesNotThrowAnyException();
+    }
+
+    private static ProxyConfig withSaslSection(String... lines) throws InvalidConfigException {
+        return new ConfigLoader(directory, Map.of())
+                .fromText(
+                        "test",
+                        "clusters:\n  - bootstrap.servers: b:9092\n    upstream:\n      tls: {}\n      sasl:\n"
+                                + String.join("\n", lines).indent(8));
+    }
+
+    @Test
+    void the_section_sasl_takes_a_password_from_a_jaas_entry() throws Exception {
+        String entry = "sasl.jaas.config: " + PLAIN + " required username=\"KEY\" password=\"s3cret\";";
+
+        assertThat(withSaslSection("sasl.mechanism: PLAIN", entry))
+                .isEqualTo(withSaslSection("sasl.mechanism: PLAIN", "sasl.username: KEY", "sasl.password: s3cret"));
+        assertThatThrownBy(() -> withSaslSection("sasl.mechanism: SCRAM-SHA-512", entry))
+                .hasMessageContaining("upstream.sasl.sasl.jaas.config: uses " + PLAIN)
+                .hasMessageNotContaining(SECRET);
+        assertThatThrownBy(() -> withSaslSection("sasl.mechanism: PLAIN", entry, "sasl.password: other"))
+                .hasMessageContaining("cannot be combined");
+    }
+
+    @Test
+    void the_section_sasl_takes_client_credentials_from_a_jaas_entry() throws Exception {
+        ProxyConfig config = withSaslSection(
+                "sasl.mechanism: OAUTHBEARER",
+                "sasl.oauthbearer.token.endpoint.url: https://issuer.example.com/token",
+                "sasl.jaas.config: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"
+                        + " clientId='me' clientSecret='s3cret';");
+
+        assertThat(config.clusters().get(0).upstream().login()).containsInstanceOf(LoginSettings.CallbackHandler.class);
+    }
+
+    @Test
+    void a_grant_type_causes_a_warning_whose_fix_gets_a_token_for_an_assertion() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        String claims = Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString("{\"sub\":\"me\",\"exp\":4000000000}".getBytes(UTF_8));
+        String jwt = "e30." + claims + ".c2ln";
+        issuer.createContext("/token", exchange -> {
+            try (exchange) {
+                requests.add(
+                        URLDecoder.decode(new String(exchange.getRequestBody().readAllBytes(), UTF_8), UTF_8));
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(("{\"access_token\":\"" + jwt + "\"}").getBytes(UTF_8));
+            }
+        });
+        issuer.start();
+        try {
+            String file = """
+                bootstrap.servers=SASL_SSL://127.0.0.1:%d
+                sasl.mechanism=OAUTHBEARER
+                sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:%d/token
+                sasl.oauthbearer.grant.type=urn:ietf:params:oauth:grant-type:jwt-bearer
+                sasl.oauthbearer.assertion.file=%s
+                """.formatted(
+                            FreePorts.one(),
+                            issuer.getAddress().getPort(),
+                            Files.writeString(directory.resolve("assertion"), jwt));
+            String retriever = JwtBearerJwtRetriever.class.getName();
+            assertThat(load(file, "own").warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("grant.type: is ignored")
+                    .endsWith(retriever);
+
+            ProxyConfig fixed = load(file + "sasl.oauthbearer.jwt.retriever.class=" + retriever, "own");
+            fixed.clusters().get(0).access().admin(Map.of()).close(Duration.ZERO);
+
+            assertThat(fixed.warnings()).isEmpty();
+            assertThat(requests).first().asString().contains("grant-type:jwt-bearer", "assertion=" + jwt);
+        } finally {
+            issuer.stop(0);
+        }
     }
 
     @Test

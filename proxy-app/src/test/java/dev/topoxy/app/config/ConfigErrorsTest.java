@@ -82,12 +82,12 @@ class ConfigErrorsTest {
                     sasl.mechanism: PLAIN
                     sasl.username: ${KAFKA_USER:-}
                     sasl.password: secret
-                    sasl.jaas.config: Module required;
+                    sasl.client.callback.handler.class: Handler
             """))
                 .containsExactly(
                         "6:24: clusters[0].upstream.sasl.sasl.username: is empty: specify a value",
-                        "8:27: clusters[0].upstream.sasl.sasl.jaas.config: requires sasl.login.callback.handler.class:"
-                                + " set that, or remove this setting");
+                        "8:45: clusters[0].upstream.sasl.sasl.client.callback.handler.class: requires"
+                                + " sasl.login.callback.handler.class: set that, or remove this setting");
     }
 
     @Test

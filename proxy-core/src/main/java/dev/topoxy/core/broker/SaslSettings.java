@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.SaslConfigs;
-import org.apache.kafka.common.security.oauthbearer.ClientCredentialsJwtRetriever;
 import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
@@ -17,6 +16,12 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 public final class SaslSettings {
 
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private static final String ALLOWED_FILES = "org.apache.kafka.sasl.oauthbearer.allowed.files";
+
+    private static final List<String> ASSERTION_FILES = List.of(
+            SaslConfigs.SASL_OAUTHBEARER_ASSERTION_FILE,
+            SaslConfigs.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE,
+            SaslConfigs.SASL_OAUTHBEARER_ASSERTION_TEMPLATE_FILE);
 
     private static final String AWS_HANDLER = "software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler";
 
@@ -62,14 +67,14 @@ public final class SaslSettings {
             settings.putIfAbsent(SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS, AWS_HANDLER);
         }
         if (settings.get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL) instanceof String url) {
-            allow(url);
+            allow(ALLOWED_URLS, url);
             settings.putIfAbsent(SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS, OAuthBearerLoginCallbackHandler.class);
-            // The default classes choose between these and others, which needs libraries that the proxy does not
-            // include.
+            // The default class chooses between this one and another, which needs a library that the proxy lacks.
             settings.putIfAbsent(SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS, ClientJwtValidator.class);
-            if (!url.startsWith("file:")) {
-                settings.putIfAbsent(
-                        SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS, ClientCredentialsJwtRetriever.class);
+        }
+        for (String key : ASSERTION_FILES) {
+            if (settings.get(key) instanceof String file) {
+                allow(ALLOWED_FILES, file);
             }
         }
         return settings;
@@ -85,11 +90,11 @@ public final class SaslSettings {
                 + '"';
     }
 
-    /** Adds the configured token endpoint to the system property in which Kafka expects all permitted endpoints. */
-    private static synchronized void allow(String url) {
-        String allowed = System.getProperty(ALLOWED_URLS, "");
-        if (!List.of(allowed.split(",", -1)).contains(url)) {
-            System.setProperty(ALLOWED_URLS, allowed.isEmpty() ? url : allowed + "," + url);
+    /** Adds a configured endpoint or file to the system property in which Kafka expects all that it may open. */
+    private static synchronized void allow(String property, String location) {
+        String allowed = System.getProperty(property, "");
+        if (!List.of(allowed.split(",", -1)).contains(location)) {
+            System.setProperty(property, allowed.isEmpty() ? location : allowed + "," + location);
         }
     }
 }
