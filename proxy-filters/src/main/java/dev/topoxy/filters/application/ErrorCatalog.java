@@ -97,7 +97,7 @@ final class ErrorCatalog {
         fatal(
                 "SASL_AUTHENTICATION_FAILED",
                 LOGIN_FAILED,
-                "User {user} cannot log in",
+                "User {login} cannot log in",
                 "Correct the credentials in `sasl.jaas.config`.");
         fatal(
                 "UNSUPPORTED_SASL_MECHANISM ILLEGAL_SASL_STATE",
@@ -107,22 +107,22 @@ final class ErrorCatalog {
         fatal(
                 "TOPIC_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
-                "User {user} may not {action} {topic}",
+                "{User} may not {action} {topic}",
                 "Allow the operation {right} on the topic, and restart the application.");
         fatal(
                 "GROUP_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
-                "User {user} may not use group {id}",
+                "{User} may not use group {id}",
                 "Allow the operation Read on the group, and restart the application.");
         fatal(
                 "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
-                "User {user} may not use transactional id {id}",
+                "{User} may not use transactional id {id}",
                 "Allow the operation Write on the transactional ids of {application}, and restart the application.");
         fatal(
                 "CLUSTER_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
-                "User {user} lacks a right on the cluster",
+                "{User} lacks a right on the cluster",
                 "An idempotent producer needs Write on any topic, or IdempotentWrite on the cluster. Allow one of"
                         + " them.");
     }
@@ -204,7 +204,7 @@ final class ErrorCatalog {
                 RESTART,
                 THROTTLED,
                 "A quota delays the creation of {topic}",
-                "Raise the quota `controller_mutation_rate` of user {user}.");
+                "Raise the quota `controller_mutation_rate` of {user}.");
     }
 
     private static void groups() {

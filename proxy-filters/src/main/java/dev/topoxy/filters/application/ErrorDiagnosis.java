@@ -234,8 +234,8 @@ final class ErrorDiagnosis {
                 "A quota slows down " + (writing ? "writing" : "reading"),
                 "The brokers make " + instance + " wait for " + percentDelayed(period)
                         + " % of the time. Raise the quota `" + (writing ? "producer" : "consumer")
-                        + "_byte_rate` or `request_percentage` of user "
-                        + period.source().user() + " or of its client id.",
+                        + "_byte_rate` or `request_percentage` of "
+                        + new BrokerUser(period.source().user()).object() + " or of its client id.",
                 period.since());
     }
 }

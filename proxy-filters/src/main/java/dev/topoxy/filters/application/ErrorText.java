@@ -65,7 +65,7 @@ public record ErrorText(String application, Failure failure) {
     }
 
     private Problem withFix(Problem problem) {
-        String user = failure.source().user();
+        BrokerUser user = user();
         return switch (failure.error()) {
             case "TOPIC_AUTHORIZATION_FAILED" -> {
                 if (failure.operation() == Operation.CREATE) {
@@ -100,15 +100,23 @@ public record ErrorText(String application, Failure failure) {
     }
 
     /** Returns a problem with the command that lets a user create the internal topics of an application. */
-    static Problem allowingInternalTopics(Problem problem, String user, String application) {
+    static Problem allowingInternalTopics(Problem problem, BrokerUser user, String application) {
         return allowing(problem, user, "Create", "--topic", application + "-", "--resource-pattern-type", "prefixed");
     }
 
-    private static Problem allowing(Problem problem, String user, String right, String... resource) {
+    private static Problem allowing(Problem problem, BrokerUser user, String right, String... resource) {
+        if (user.usesIam()) {
+            return problem;
+        }
+        String principal = user.name().map(name -> "User:" + name).orElse(ShellCommand.PRINCIPAL);
         List<String> words = new ArrayList<>(List.of("kafka-acls.sh", "--bootstrap-server", ShellCommand.BROKERS));
-        words.addAll(List.of("--add", "--allow-principal", "User:" + user, "--operation", right));
+        words.addAll(List.of("--add", "--allow-principal", principal, "--operation", right));
         words.addAll(List.of(resource));
         return problem.withCommand(words.toArray(String[]::new));
+    }
+
+    private BrokerUser user() {
+        return new BrokerUser(failure.source().user());
     }
 
     private String filled(String template) {
@@ -118,7 +126,9 @@ public record ErrorText(String application, Failure failure) {
     private String valueOf(String placeholder) {
         return switch (placeholder) {
             case "application" -> application;
-            case "user" ->
+            case "user" -> user().object();
+            case "User" -> user().subject();
+            case "login" ->
                 failure.source().user().isEmpty()
                         ? "(unknown)"
                         : failure.source().user();

@@ -10,6 +10,9 @@ final class ShellCommand {
     /** Stands for the address of the brokers, which depends on where the command runs. The shell expands it. */
     static final String BROKERS = "\"$BOOTSTRAP_SERVERS\"";
 
+    /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
+    static final String PRINCIPAL = "\"$PRINCIPAL\"";
+
     private static final Pattern PLAIN = Pattern.compile("[\\w.,:/@-][\\w.,:/@=-]*");
 
     /** Characters that a terminal would interpret or hide, even between quotes. */
@@ -23,7 +26,9 @@ final class ShellCommand {
     }
 
     private static String quote(String word) {
-        if (word.equals(BROKERS) || PLAIN.matcher(word).matches()) {
+        if (word.equals(BROKERS)
+                || word.equals(PRINCIPAL)
+                || PLAIN.matcher(word).matches()) {
             return word;
         }
         return "'" + INVISIBLE.matcher(word).replaceAll("?").replace("'", "'\\''") + "'";

@@ -120,10 +120,10 @@ final class StatusDiagnosis {
         Matcher denied = UNAUTHORIZED.matcher(status.message());
         if (denied.find()) {
             List<String> topics = List.of(denied.group(1).split(", "));
-            String user = status.source().user();
+            BrokerUser user = new BrokerUser(status.source().user());
             Problem problem = problem(
                     Kind.ACCESS_DENIED,
-                    "User " + user + " may not create " + (topics.size() == 1 ? "topic " : "topics ")
+                    user.subject() + " may not create " + (topics.size() == 1 ? "topic " : "topics ")
                             + HumanReadable.names(topics),
                     "No task runs until the internal topics exist. Allow the operation Create on the topics that start"
                             + " with "

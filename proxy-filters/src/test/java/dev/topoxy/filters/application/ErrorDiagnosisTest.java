@@ -38,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ErrorDiagnosisTest {
     private static final String CHANGELOG = "shop-totals-changelog";
@@ -95,6 +96,28 @@ class ErrorDiagnosisTest {
                         .endsWith(".");
             }
         }
+    }
+
+    private Problem deniedGroup(String user) {
+        Failure failure = Failure.of(
+                Failure.Target.of(Operation.JOIN, "shop"),
+                Errors.GROUP_AUTHORIZATION_FAILED.name(),
+                "",
+                new Failure.Source(ClientRole.CONSUMER, user, "shop-1", HOST),
+                scene.instant());
+        return new ErrorText("shop", failure).problem(Problem.Kind.ACCESS_DENIED, "shop-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ANONYMOUS", "CN=shop,O=Example", ""})
+    void no_right_is_suggested_for_a_name_that_the_brokers_may_not_know(String seen) {
+        assertThat(deniedGroup(seen).title()).isEqualTo("The application's user may not use group shop");
+        assertThat(deniedGroup(seen).command().orElseThrow()).contains("--allow-principal \"$PRINCIPAL\" --operation");
+    }
+
+    @Test
+    void no_acl_is_suggested_for_aws_iam() {
+        assertThat(deniedGroup("ASIAIOSFODNN7EXAMPLE").command()).isEmpty();
     }
 
     @Test
