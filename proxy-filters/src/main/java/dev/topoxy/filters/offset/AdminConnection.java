@@ -146,7 +146,9 @@ public final class AdminConnection implements AutoCloseable {
         int attempt = failureOf(current).map(last -> last.attempt + 1).orElse(0);
         String reason = outage
                 ? "The brokers do not answer Topoxy's queries."
-                : "Topoxy cannot connect to the brokers to ask them. Check its credentials with `topoxy doctor`.";
+                : cause instanceof AuthenticationException
+                        ? "Topoxy's login or TLS handshake fails. Check its credentials with `topoxy doctor`."
+                        : "Topoxy cannot connect to the brokers to ask them. `topoxy doctor` finds out why.";
         long delay = (outage ? OUTAGE : REJECTION).delayMs(attempt);
         failure = new Failure(current, reason, attempt, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(delay));
         log.log(

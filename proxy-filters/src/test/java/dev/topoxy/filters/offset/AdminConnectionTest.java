@@ -63,7 +63,9 @@ class AdminConnectionTest {
             assertThat(connection.admin()).isEmpty();
         }
         assertThat(connection.isOpen()).isFalse();
-        assertThat(connection.whyUnavailable().orElseThrow()).contains("topoxy doctor");
+        assertThat(connection.whyUnavailable().orElseThrow())
+                .contains("topoxy doctor")
+                .doesNotContain("credentials");
         assertThat(attempts.get()).isBetween(1, 10);
     }
 }
