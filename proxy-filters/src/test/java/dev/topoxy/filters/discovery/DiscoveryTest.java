@@ -168,6 +168,16 @@ class DiscoveryTest {
     }
 
     @Test
+    void a_generated_name_reveals_an_application_with_a_longer_id_whose_group_is_not_listed() {
+        String own = "shop-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog";
+        cluster.topics.putAll(Map.of(
+                own, 2, "shop-eu-KSTREAM-AGGREGATE-STATE-STORE-0000000003-changelog", 2, "shop-eu-sums-changelog", 2));
+        pass(5);
+
+        assertThat(shop().discovered().orElseThrow().changelogs()).containsExactly(own, "shop-totals-changelog");
+    }
+
+    @Test
     void an_application_that_keeps_up_with_rare_commits_is_healthy() {
         pass(600, now -> {
             produce(100 + now * 50L);
