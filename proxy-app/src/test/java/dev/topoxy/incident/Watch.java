@@ -30,6 +30,9 @@ final class Watch {
     /** Twice the promised time, for a loaded machine. The benchmark reports the real one. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Time for which a proxy may restart, or be too busy to answer. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
+
     private static final int REPETITIONS = 3;
 
     private final String application;
@@ -115,11 +118,18 @@ final class Watch {
         polling(Scene.PATIENCE).untilAsserted(() -> check.accept(look()));
     }
 
-    /** Checks the details again and again for some time. */
+    /** Returns the details as soon as the proxy answers. Its silence must not count as the absence of a problem. */
+    private JsonNode answer() {
+        return polling(ANSWER_TIMEOUT)
+                .alias("an answer of the proxy")
+                .until(this::look, details -> !details.isMissingNode());
+    }
+
+    /** Checks the details again and again for some time. Fails if the proxy stops answering. */
     void during(Duration time, Consumer<JsonNode> check) {
         Instant end = Instant.now().plus(time);
         polling(time.plus(Scene.PATIENCE)).until(() -> {
-            check.accept(look());
+            check.accept(answer());
             return Instant.now().isAfter(end);
         });
     }
@@ -139,11 +149,7 @@ final class Watch {
     /** Like {@link #expect}, and the problem still leads when its effects have appeared. */
     void expectLasting(String kind, String... names) {
         expect(kind, names);
-        during(Duration.ofSeconds(70), details -> {
-            if (!details.isMissingNode()) {
-                assertLeading(details, kind, names);
-            }
-        });
+        during(Duration.ofSeconds(70), details -> assertLeading(details, kind, names));
     }
 
     private static void assertLeading(JsonNode details, String kind, String... names) {
