@@ -46,20 +46,20 @@
 
         <test.sources>src/test/java</test.sources>
 
-        <netty.version>4.2.18.Final</netty.version>
+        <netty.version>4.2.21.Final</netty.version>
         <kafka.version>4.4.0</kafka.version>
-        <micrometer.version>1.17.2</micrometer.version>
-        <prometheus.version>1.7.0</prometheus.version>
-        <logback.version>1.6.6</logback.version>
-        <slf4j.version>2.0.18</slf4j.version>
-        <jackson.version>2.21.1</jackson.version>
+        <micrometer.version>1.18.0</micrometer.version>
+        <prometheus.version>1.10.0</prometheus.version>
+        <logback.version>1.6.8</logback.version>
+        <slf4j.version>2.0.20</slf4j.version>
+        <jackson.version>2.23.0</jackson.version>
         <commons-cli.version>1.11.0</commons-cli.version>
-        <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
-        <jspecify.version>1.0.0</jspecify.version>
+        <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+        <jspecify.version>1.0.1</jspecify.version>
         <elk.version>0.12.1</elk.version>
-        <emf-common.version>2.30.0</emf-common.version>
-        <emf-ecore.version>2.36.0</emf-ecore.version>
-        <xtext.version>2.40.0</xtext.version>
+        <emf-common.version>2.46.0</emf-common.version>
+        <emf-ecore.version>2.43.0</emf-ecore.version>
+        <xtext.version>2.42.0</xtext.version>
 
         <junit.version>5.13.4</junit.version>
         <assertj.version>3.27.7</assertj.version>
@@ -68,6 +68,8 @@
         <jazzer.version>0.30.0</jazzer.version>
         <jmh.version>1.37</jmh.version>
         <testcontainers.version>2.0.5</testcontainers.version>
+        <!-- Versions 10.26.5 to 10.28.1 have CVE-2026-22028, and no later one is published as a WebJar. -->
+        <preact.version>10.26.4</preact.version>
         <htm.version>3.1.1</htm.version>
         <uplot.version>1.6.30</uplot.version>
         <openlineage.version>1.55.0</openlineage.version>
@@ -226,6 +228,11 @@
                 </exclusions>
             </dependency>
             <dependency>
+                <groupId>org.webjars.npm</groupId>
+                <artifactId>preact</artifactId>
+                <version>${preact.version}</version>
+            </dependency>
+            <dependency>
                 <groupId>org.mvnpm</groupId>
                 <artifactId>htm</artifactId>
                 <version>${htm.version}</version>
@@ -359,6 +366,11 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-assembly-plugin</artifactId>
                     <version>3.7.1</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>buildnumber-maven-plugin</artifactId>
+                    <version>3.3.1</version>
                 </plugin>
                 <plugin>
                     <groupId>org.cyclonedx</groupId>

@@ -88,7 +88,11 @@
             <artifactId>jackson-databind</artifactId>
         </dependency>
         <dependency>
-            <!-- Preact and htm. The files that the page needs are unpacked into its resources, see below. -->
+            <!-- The files that the page needs of this library and the next two are unpacked into its resources. -->
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>preact</artifactId>
+        </dependency>
+        <dependency>
             <groupId>org.mvnpm</groupId>
             <artifactId>htm</artifactId>
         </dependency>
@@ -150,6 +154,36 @@
         <plugins>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
+                <artifactId>buildnumber-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- Asks Git. A build without a checkout can pass -Dtopoxy.commit instead. -->
+                        <id>commit</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>create</goal>
+                        </goals>
+                        <configuration>
+                            <urlScm>scm:git:file://localhost/</urlScm>
+                            <buildNumberPropertyName>topoxy.commit</buildNumberPropertyName>
+                            <revisionOnScmFailure>unknown</revisionOnScmFailure>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <configuration>
+                    <archive>
+                        <manifestEntries>
+                            <Build-Commit>${topoxy.commit}</Build-Commit>
+                        </manifestEntries>
+                    </archive>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
                 <version>3.6.0</version>
                 <executions>
@@ -180,10 +214,20 @@
                         <configuration>
                             <artifactItems>
                                 <artifactItem>
+                                    <groupId>org.webjars.npm</groupId>
+                                    <artifactId>preact</artifactId>
+                                    <includes>**/preact.umd.js,**/hooks.umd.js,**/LICENSE</includes>
+                                    <outputDirectory>${page.libraries}/preact</outputDirectory>
+                                    <overWrite>true</overWrite>
+                                    <fileMappers>
+                                        <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                                    </fileMappers>
+                                </artifactItem>
+                                <artifactItem>
                                     <groupId>org.mvnpm</groupId>
                                     <artifactId>htm</artifactId>
-                                    <includes>**/preact/standalone.module.js,**/LICENSE</includes>
-                                    <outputDirectory>${page.libraries}/preact</outputDirectory>
+                                    <includes>**/dist/htm.module.js,**/LICENSE</includes>
+                                    <outputDirectory>${page.libraries}/htm</outputDirectory>
                                     <overWrite>true</overWrite>
                                     <fileMappers>
                                         <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>

@@ -8,6 +8,7 @@
                 <exclude>io.netty:*:jar:linux-*:*</exclude>
                 <exclude>io.netty:netty-all</exclude>
                 <!-- Unpacked into the resources of the page. -->
+                <exclude>org.webjars.npm:preact</exclude>
                 <exclude>org.mvnpm:htm</exclude>
                 <exclude>org.webjars.npm:uplot</exclude>
                 <!-- In lib/layout instead, where no start opens them. -->

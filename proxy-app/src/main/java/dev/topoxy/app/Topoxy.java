@@ -16,12 +16,14 @@ import dev.topoxy.core.server.ClassPreloader;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.JarURLConnection;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
@@ -113,6 +115,19 @@ public final class Topoxy {
                 .orElse("development");
     }
 
+    /** Returns the Git commit in the manifest of the JAR file, or {@code unknown}. */
+    private static String commit() {
+        try {
+            return Objects.requireNonNull(Topoxy.class.getResource("Topoxy.class"))
+                                    .openConnection()
+                            instanceof JarURLConnection jar
+                    ? Objects.requireNonNullElse(jar.getMainAttributes().getValue("Build-Commit"), "unknown")
+                    : "unknown";
+        } catch (IOException e) {
+            return "unknown";
+        }
+    }
+
     private int print(String text) {
         out.print(text);
         out.flush();
@@ -140,7 +155,7 @@ public final class Topoxy {
             return print(RunOptions.help());
         }
         if (options.isVersion()) {
-            return print("topoxy " + version() + "\n");
+            return print("topoxy " + version() + " (commit " + commit() + ")\n");
         }
         boolean checkOnly = check || options.isCheck();
         try {

@@ -1,4 +1,4 @@
-import {html, render, useEffect, useLayoutEffect, useRef, useState} from './vendor/preact/standalone.module.js';
+import {html, render, useEffect, useLayoutEffect, useRef, useState} from './lib/preact.js';
 import {getText, whenUnauthorized} from './lib/api.js';
 import {CallerContext} from './lib/caller.js';
 import {useEvents, useJson} from './lib/live.js';

@@ -89,7 +89,7 @@ class TopoxyTest {
     @Test
     void version_is_one_line() {
         assertThat(run("--version")).isZero();
-        assertThat(out.toString()).startsWith("topoxy ").hasLineCount(1);
+        assertThat(out.toString()).startsWith("topoxy ").contains(" (commit ").hasLineCount(1);
     }
 
     @Test

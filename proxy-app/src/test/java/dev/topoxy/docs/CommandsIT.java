@@ -130,7 +130,8 @@ class CommandsIT {
                 .values()
                 .forEach(shell::run);
 
-        assertThat(shell.run("topoxy-*/bin/topoxy --version")).startsWith("topoxy ");
+        assertThat(shell.run("topoxy-*/bin/topoxy --version"))
+                .matches("topoxy \\S+ \\(commit (\\p{XDigit}{40}|unknown)\\)\\s*");
         assertThat(shell.run("jar --list --file topoxy/plugins/announcing.jar")).contains("AnnouncingPlugin.class");
     }
 

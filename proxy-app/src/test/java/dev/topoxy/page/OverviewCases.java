@@ -89,7 +89,7 @@ abstract class OverviewCases extends PageCases {
         open("");
         String shown = browser.evaluate("""
             (async () => {
-              const {html, render} = await import('./vendor/preact/standalone.module.js');
+              const {html, render} = await import('./lib/preact.js');
               const {RejectedClients} = await import('./components/rejected.js');
               const client = {clientId: '<b>shop</b>', address: '10.0.0.7', title: 'User alice cannot log in',
                 text: 'Correct `sasl.jaas.config`.', last: new Date().toISOString()};

@@ -86,7 +86,7 @@ abstract class PageCases {
 
     /** Returns the text of a component with the given properties, which are a JavaScript expression. */
     String rendered(String module, String component, String properties) {
-        return browser.evaluate("Promise.all(['vendor/preact/standalone.module.js', '" + module + "']"
+        return browser.evaluate("Promise.all(['lib/preact.js', '" + module + "']"
                         + ".map(path => import(location.origin + '/' + path)))"
                         + ".then(([{h, render}, {" + component + "}]) => {"
                         + "const place = document.createElement('div');"

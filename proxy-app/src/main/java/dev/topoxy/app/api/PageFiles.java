@@ -64,6 +64,7 @@ final class PageFiles {
                 folder("components"),
                 folder("components/drawing"),
                 folder("lib"),
+                folder("vendor/htm"),
                 folder("vendor/preact"),
                 folder("vendor/uplot"),
                 folder("views"));

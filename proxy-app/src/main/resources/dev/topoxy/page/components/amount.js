@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {clock} from '../lib/format.js';
 
 const ESTIMATES = {

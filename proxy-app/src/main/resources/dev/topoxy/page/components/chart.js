@@ -1,4 +1,4 @@
-import {html, useEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useRef, useState} from '../lib/preact.js';
 import {clock} from '../lib/format.js';
 
 const HEIGHT = 94;

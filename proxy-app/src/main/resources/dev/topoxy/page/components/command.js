@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {copy} from '../lib/clipboard.js';
 import {readable} from '../lib/names.js';
 

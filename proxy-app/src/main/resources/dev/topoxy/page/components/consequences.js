@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {headline} from '../lib/format.js';
 import {Mark} from './icons.js';
 import {Sentence} from './text.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {age, clock, deploymentTitle, listing, moment, plural} from '../lib/format.js';
 import {instanceId} from '../lib/members.js';
 import {readable} from '../lib/names.js';

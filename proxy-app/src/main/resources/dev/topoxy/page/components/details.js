@@ -1,6 +1,6 @@
 // Details of the selected topic, store, step or task.
 
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {copy} from '../lib/clipboard.js';
 import {age, amount, clock, duration, listing, percent, rate, tilde} from '../lib/format.js';
 import {find, frames, neighbors} from '../lib/graph.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {age, clock, problemTitle} from '../lib/format.js';
 import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {Sentence} from './text.js';
 
 /** Says what an application that is only known from the brokers would gain by connecting through the proxy. */

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {clock, duration, listing} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode, readable} from '../lib/names.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 
 const ICONS = {
   arrowUp: 'M4.5 11.5l7-7M6 4.5h5.5V10',

@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {amount, clock, plural} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {segments} from './sparkline.js';

@@ -1,4 +1,4 @@
-import {html, useEffect, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useState} from '../lib/preact.js';
 import {Main} from './main.js';
 import {Loading} from './messages.js';
 

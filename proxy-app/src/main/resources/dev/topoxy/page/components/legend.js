@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 
 const ENTRIES = [
   ['Topic', html`<g class="topic"><rect x="2" y="2" width="38" height="14" rx="7" class="shape" /></g>`],

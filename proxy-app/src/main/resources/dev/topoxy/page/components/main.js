@@ -1,4 +1,4 @@
-import {html, useLayoutEffect, useRef} from '../vendor/preact/standalone.module.js';
+import {html, useLayoutEffect, useRef} from '../lib/preact.js';
 
 let hadFocus = false;
 

@@ -1,6 +1,6 @@
 // What the page shows while it has no data, or only old data.
 
-import {html, useEffect, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useState} from '../lib/preact.js';
 import {age, clock} from '../lib/format.js';
 import {Sentence} from './text.js';
 

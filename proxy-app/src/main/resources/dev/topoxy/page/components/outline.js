@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {setParams} from '../lib/router.js';
 import {stepIcon} from './drawing/step-icons.js';
 import {Name} from './text.js';

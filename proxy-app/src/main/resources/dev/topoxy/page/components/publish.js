@@ -1,4 +1,4 @@
-import {html, useEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useRef, useState} from '../lib/preact.js';
 import {postText} from '../lib/api.js';
 import {useCaller, useMay} from '../lib/caller.js';
 import {Sentence} from './text.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {ago} from '../lib/format.js';
 import {Name, Sentence} from './text.js';
 

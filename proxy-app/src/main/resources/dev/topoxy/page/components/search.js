@@ -1,4 +1,4 @@
-import {html, useEffect, useLayoutEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useLayoutEffect, useRef, useState} from '../lib/preact.js';
 import {getJson} from '../lib/api.js';
 import {listing} from '../lib/format.js';
 import {encode, readable} from '../lib/names.js';

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 
 /** Splits values at the gaps, where nothing was measured. */
 export function segments(values, point) {

@@ -1,4 +1,4 @@
-import {html, useEffect, useLayoutEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useLayoutEffect, useRef, useState} from '../lib/preact.js';
 import {Camera} from '../lib/camera.js';
 import {savePng, saveSvg} from '../lib/picture.js';
 import {Icon} from './icons.js';

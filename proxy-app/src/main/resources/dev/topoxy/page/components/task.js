@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {href} from '../lib/router.js';
 
 /** A task as a link to its place in the drawing. */

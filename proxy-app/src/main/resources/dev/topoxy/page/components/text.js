@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {readable} from '../lib/names.js';
 
 /** A name that a client has chosen. It cannot change the direction of the text around it. */

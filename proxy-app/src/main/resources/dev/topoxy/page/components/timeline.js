@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {amount, clock, duration} from '../lib/format.js';
 import {Name} from './text.js';
 

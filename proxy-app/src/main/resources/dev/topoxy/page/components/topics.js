@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {amount, plural, waited} from '../lib/format.js';
 import {threadName} from '../lib/members.js';
 import {href} from '../lib/router.js';

@@ -1,6 +1,6 @@
 // Who uses the page, and what their roles allow. The proxy enforces this; the page only hides what would fail.
 
-import {createContext, useContext} from '../vendor/preact/standalone.module.js';
+import {createContext, useContext} from './preact.js';
 
 /** Provides the response of `/api/v1/caller`. */
 export const CallerContext = createContext();

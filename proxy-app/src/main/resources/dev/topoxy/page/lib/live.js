@@ -1,6 +1,6 @@
 // Data that stays up to date while the page is visible. Layout effects request it before the browser paints.
 
-import {useLayoutEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
+import {useLayoutEffect, useRef, useState} from './preact.js';
 import {ApiError, getText, serverSentEvents} from './api.js';
 
 const MAX_DELAY_MS = 10_000;

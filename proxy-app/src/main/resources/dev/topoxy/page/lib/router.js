@@ -1,6 +1,6 @@
 // The address of a view: #/CLUSTER/applications/NAME/TAB?node=…, so that every view can be shared.
 
-import {useEffect, useState} from '../vendor/preact/standalone.module.js';
+import {useEffect, useState} from './preact.js';
 import {encode} from './names.js';
 
 const listeners = new Set();

@@ -1,4 +1,4 @@
-import {useEffect, useRef} from '../vendor/preact/standalone.module.js';
+import {useEffect, useRef} from './preact.js';
 
 /** Calls an action for a key anywhere on the page, except where people type. */
 export function useShortcut(key, action) {

@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {amount, rate, waited} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href} from '../lib/router.js';

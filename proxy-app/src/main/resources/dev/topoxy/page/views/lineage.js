@@ -1,4 +1,4 @@
-import {html, useMemo} from '../vendor/preact/standalone.module.js';
+import {html, useMemo} from '../lib/preact.js';
 import {amount, duration, rate} from '../lib/format.js';
 import {find, neighbors} from '../lib/graph.js';
 import {useJson} from '../lib/live.js';

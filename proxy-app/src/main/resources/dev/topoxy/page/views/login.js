@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {setToken} from '../lib/api.js';
 
 /** Asks for the token that protects the admin port. */

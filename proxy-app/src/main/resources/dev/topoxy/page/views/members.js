@@ -1,4 +1,4 @@
-import {html, useEffect, useMemo} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useMemo} from '../lib/preact.js';
 import {amount, clock, duration, listing, percent, plural} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {instanceId} from '../lib/members.js';

@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {age, ago, amount, clock, deploymentTitle, duration, listing, problemTitle, waited} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';

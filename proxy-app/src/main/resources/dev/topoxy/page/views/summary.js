@@ -1,4 +1,4 @@
-import {html} from '../vendor/preact/standalone.module.js';
+import {html} from '../lib/preact.js';
 import {amount, rate} from '../lib/format.js';
 import {href} from '../lib/router.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';

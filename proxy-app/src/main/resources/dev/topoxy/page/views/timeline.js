@@ -1,4 +1,4 @@
-import {html, useState} from '../vendor/preact/standalone.module.js';
+import {html, useState} from '../lib/preact.js';
 import {day} from '../lib/format.js';
 import {setParams} from '../lib/router.js';
 import {Events, useTimeline} from '../components/events.js';

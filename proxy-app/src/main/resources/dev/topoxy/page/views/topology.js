@@ -1,4 +1,4 @@
-import {html, useEffect, useMemo, useState} from '../vendor/preact/standalone.module.js';
+import {html, useEffect, useMemo, useState} from '../lib/preact.js';
 import {problemTitle} from '../lib/format.js';
 import {useJson, useText} from '../lib/live.js';
 import {encode} from '../lib/names.js';

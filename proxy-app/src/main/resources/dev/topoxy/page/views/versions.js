@@ -1,4 +1,4 @@
-import {html, useMemo, useState} from '../vendor/preact/standalone.module.js';
+import {html, useMemo, useState} from '../lib/preact.js';
 import {getText} from '../lib/api.js';
 import {copy} from '../lib/clipboard.js';
 import {headline, moment} from '../lib/format.js';

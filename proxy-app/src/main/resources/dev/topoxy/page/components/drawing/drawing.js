@@ -1,4 +1,4 @@
-import {html} from '../../vendor/preact/standalone.module.js';
+import {html} from '../../lib/preact.js';
 import {Edge, Inferred, Rate, StoreLink} from './edge.js';
 import {ApplicationShape, Frame, Steps, Store, Topic} from './shapes.js';
 

@@ -1,4 +1,4 @@
-import {html} from '../../vendor/preact/standalone.module.js';
+import {html} from '../../lib/preact.js';
 import {readable} from '../../lib/names.js';
 import {Mark} from '../icons.js';
 import {shorten, textWidth, wrap} from './fit.js';
