@@ -3,6 +3,6 @@
 
 import htm from '../vendor/htm/htm.module.js';
 
-export const {createContext, render} = globalThis.preact;
+export const {createContext, h, render} = globalThis.preact;
 export const {useContext, useEffect, useLayoutEffect, useMemo, useRef, useState} = globalThis.preactHooks;
-export const html = htm.bind(globalThis.preact.h);
+export const html = htm.bind(h);
