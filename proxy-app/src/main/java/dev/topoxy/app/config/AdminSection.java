@@ -30,6 +30,12 @@ final class AdminSection {
             "health",
             "What is served without a token: `nothing`, `health` (`/livez`, `/readyz`, `/startupz`) or `metrics` "
                     + "(health and `/metrics`). The static files of the web page are always served.");
+    static final ConfigKey<ServedApplications> APPLICATIONS = ConfigKey.of(
+            "applications",
+            Types.oneOf(ServedApplications.class),
+            "all",
+            "`all`, or `own` to serve only the applications that connect through this proxy, whatever the caller's"
+                    + " role. Set `own` in sidecars that share a store.");
     private static final ConfigKey<List<String>> ALLOWED_HOSTS = ConfigKey.optional(
             "allowed.hosts",
             Types.HOST_NAMES,
@@ -47,7 +53,7 @@ final class AdminSection {
     static final Section SECTION = new Section(
             "admin",
             "Health checks, metrics, the API and the web page. See [Admin " + "port](security.md#admin-port).",
-            List.of(LISTEN, AccessSection.ADMIN_TOKEN, AccessSection.PUBLISH, OPEN, ALLOWED_HOSTS, INSECURE),
+            List.of(LISTEN, AccessSection.ADMIN_TOKEN, AccessSection.PUBLISH, OPEN, APPLICATIONS, ALLOWED_HOSTS, INSECURE),
             List.of(TlsSection.ADMIN, AccessSection.TOKENS, AccessSection.SSO));
 
     private AdminSection() {}
@@ -91,6 +97,18 @@ final class AdminSection {
                     LISTEN,
                     exposed + ", and the token is sent without encryption: set admin.tls, listen on 127.0.0.1, or set"
                             + " admin.insecure: true if a reverse proxy provides TLS");
+        }
+    }
+
+    /** Warns if other machines can ask a sidecar about the applications of other teams. */
+    static void checkSidecar(SectionReader admin, AdminConfig config, List<ClusterConfig> clusters) {
+        if (admin.getOrDefault(APPLICATIONS) == ServedApplications.ALL
+                && clusters.stream().anyMatch(ClusterConfig::hasSharedStore)
+                && config.listen().filter(address -> !isLoopback(address.host())).isPresent()) {
+            admin.warn(
+                    APPLICATIONS,
+                    "this sidecar serves all applications in the shared store, including those of other teams: set"
+                            + " admin.applications: own");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
+import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.util.Optional;
@@ -35,6 +36,13 @@ public record ClusterConfig(
         Optional<TelemetrySettings> telemetry,
         boolean queries,
         boolean discover) {
+
+    /** Returns whether descriptions are in the store that all proxies of a fleet share. */
+    boolean hasSharedStore() {
+        return topologyDescription
+                .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA))
+                .isPresent();
+    }
 
     /** Returns the settings of the description store or plugin, unless descriptions are disabled. */
     public Optional<ServiceSetup> serviceSetup() {

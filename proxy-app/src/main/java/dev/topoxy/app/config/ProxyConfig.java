@@ -25,6 +25,7 @@ public record ProxyConfig(
         Duration gcPausePerMinute,
         DrainSettings drain,
         AdminConfig admin,
+        ServedApplications served,
         List<String> warnings) {
 
     public ProxyConfig {
@@ -42,6 +43,7 @@ public record ProxyConfig(
         Map<String, Boolean> changed = new LinkedHashMap<>();
         changed.put("admin.listen", !admin.listen().equals(running.admin.listen()));
         changed.put("admin.tls", !admin.tls().equals(running.admin.tls()));
+        changed.put("admin.applications", served != running.served);
         changed.put("mode", mode != running.mode);
         changed.put("tcp", !relay.tcp().equals(running.relay.tcp()));
         changed.put("event.loop.threads", relay.eventLoopThreads() != running.relay.eventLoopThreads());

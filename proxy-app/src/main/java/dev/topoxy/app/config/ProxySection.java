@@ -185,19 +185,31 @@ final class ProxySection {
                 readLimits(root.getOrDefault(MAX_REQUEST_BYTES), root.section(LIMITS)));
         DrainSettings drain =
                 new DrainSettings(root.getOrDefault(SHUTDOWN_DELAY), root.getOrDefault(SHUTDOWN_DEADLINE));
-        AdminConfig admin = AdminSection.read(root.section(AdminSection.SECTION), environment);
+        SectionReader adminSection = root.section(AdminSection.SECTION);
+        AdminConfig admin = AdminSection.read(adminSection, environment);
+        ServedApplications served = adminSection.getOrDefault(AdminSection.APPLICATIONS);
+        List<ClusterConfig> configs =
+                clusters.stream().flatMap(cluster -> cluster.config().stream()).toList();
         if (mode == Mode.VIEWER && admin.listen().isEmpty()) {
             root.error(MODE, "viewer requires the admin port, which is all that it serves: set admin.listen");
+        }
+        if (mode == Mode.VIEWER && served == ServedApplications.OWN) {
+            adminSection.error(
+                    AdminSection.APPLICATIONS, "'own' leaves nothing to show, because a viewer has no clients: set all");
+        }
+        if (mode == Mode.SIDECAR) {
+            AdminSection.checkSidecar(adminSection, admin, configs);
         }
         checkConflicts(clusters, admin);
         errors.throwIfAny();
         return new ProxyConfig(
                 mode,
-                clusters.stream().flatMap(cluster -> cluster.config().stream()).toList(),
+                configs,
                 relay,
                 root.section(LIMITS).getOrDefault(GC_PAUSE),
                 drain,
                 admin,
+                served,
                 errors.warnings());
     }
 

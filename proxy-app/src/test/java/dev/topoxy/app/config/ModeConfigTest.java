@@ -67,6 +67,35 @@ class ModeConfigTest {
                         e -> assertThat(e.errors()).singleElement().asString().contains(error));
     }
 
+    @Test
+    void a_viewer_has_no_applications_of_its_own() {
+        assertThatThrownBy(() -> load("mode: viewer\nadmin: {applications: own}\n" + CLUSTER, Map.of()))
+                .isInstanceOfSatisfying(
+                        InvalidConfigException.class,
+                        e -> assertThat(e.errors()).singleElement().asString().contains("admin.applications"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sidecar, 0.0.0.0,   all, kafka,  true",
+        "sidecar, 0.0.0.0,   own, kafka,  false",
+        "sidecar, 0.0.0.0,   all, memory, false",
+        "sidecar, 127.0.0.1, all, kafka,  false",
+        "gateway, 0.0.0.0,   all, kafka,  false"
+    })
+    void a_sidecar_that_shows_other_teams_to_other_machines_warns(
+            String mode, String host, String applications, String store, boolean warns) throws Exception {
+        String text = """
+            mode: %s
+            admin: {listen: "%s:9190", token: a-token-that-is-long-enough, insecure: true, applications: %s}
+            clusters: [{bootstrap.servers: "b:9092", topology.description: {group.streams.topology.description.class: %s}}]
+            """.formatted(mode, host, applications, store);
+
+        assertThat(load(text, Map.of()).warnings())
+                .filteredOn(warning -> warning.contains("set admin.applications: own"))
+                .hasSize(warns ? 1 : 0);
+    }
+
     @ParameterizedTest
     @EnumSource
     void the_shares_take_half_of_the_heap(Mode mode) {
