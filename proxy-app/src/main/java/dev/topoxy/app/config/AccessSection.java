@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 final class AccessSection {
 
     private static final String TOO_SHORT = "is shorter than " + Token.MIN_LENGTH
-            + " characters and could be guessed: create a token with 'openssl rand -hex 32'";
+            + " characters and could be guessed: create a %s with 'openssl rand -hex 32'";
 
     private static final Single<String> HEADER =
             Types.matching("the name of a header", Pattern.compile("[A-Za-z0-9_-]+"), "is not the name of a header");
@@ -72,7 +72,15 @@ final class AccessSection {
     private static final ConfigKey<List<Subnet>> TRUSTED = ConfigKey.required(
             "trusted",
             new ListOf<>(new Single<>("subnets like 10.0.0.0/8", Subnet::parse)),
-            "Addresses of the reverse proxy. Whoever connects from them can act as any user.");
+            "Addresses of the reverse proxy.");
+    private static final ConfigKey<String> PASSWORD = ConfigKey.optional(
+            "password",
+            Types.SECRET,
+            "none",
+            "Password that the reverse proxy sends in `Authorization: Basic`, with at least " + Token.MIN_LENGTH
+                    + " characters. Without it, whoever connects from `trusted` can act as any user.");
+    private static final ConfigKey<Path> PASSWORD_FILE = ConfigKey.optional(
+            "password.file", Types.FILE, "none", "File that contains the password. Changes apply within seconds.");
     private static final ConfigKey<String> USER_HEADER =
             ConfigKey.of("user.header", HEADER, "X-Forwarded-User", "Header that names the user.");
     private static final ConfigKey<String> GROUPS_HEADER = ConfigKey.of(
@@ -81,7 +89,7 @@ final class AccessSection {
     static final Section SSO = new Section(
             "admin.sso",
             "[Single sign-on](security.md#single-sign-on) through a reverse proxy.",
-            List.of(TRUSTED, USER_HEADER, GROUPS_HEADER),
+            List.of(TRUSTED, PASSWORD, PASSWORD_FILE, USER_HEADER, GROUPS_HEADER),
             List.of(RULES));
 
     private AccessSection() {}
@@ -99,7 +107,7 @@ final class AccessSection {
         List<Token> tokens = new ArrayList<>();
         admin.get(ADMIN_TOKEN).filter(text -> !text.isEmpty()).ifPresent(text -> {
             if (text.length() < Token.MIN_LENGTH) {
-                admin.error(ADMIN_TOKEN, TOO_SHORT);
+                admin.error(ADMIN_TOKEN, TOO_SHORT.formatted("token"));
             }
             tokens.add(Token.administrator(text));
         });
@@ -135,7 +143,7 @@ final class AccessSection {
 
     private static void check(SectionReader entry, Token token, List<Token> earlier) {
         ConfigKey<?> key = entry.has(TOKEN) ? TOKEN : TOKEN_FILE;
-        Optional<String> text = text(token);
+        Optional<String> text = text(token.secret());
         if (text.isEmpty()) {
             entry.error(key, "is not a text file: it must contain only the token");
         } else if (text.get().length() < Token.MIN_LENGTH) {
@@ -143,20 +151,20 @@ final class AccessSection {
             if (entry.has(TOKEN_FILE) && text.get().isEmpty()) {
                 entry.warn(key, "the file is empty, so the token is disabled");
             } else {
-                entry.error(key, TOO_SHORT);
+                entry.error(key, TOO_SHORT.formatted("token"));
             }
         } else {
             earlier.stream()
-                    .filter(other -> text(other).equals(text))
+                    .filter(other -> text(other.secret()).equals(text))
                     .findFirst()
                     .ifPresent(other ->
                             entry.error(key, "is also the token of '" + other.name() + "': create one for each entry"));
         }
     }
 
-    private static Optional<String> text(Token token) {
+    private static Optional<String> text(Secret secret) {
         try {
-            return Optional.of(token.secret().reveal().strip());
+            return Optional.of(secret.reveal().strip());
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -183,8 +191,22 @@ final class AccessSection {
         }
         return new SingleSignOn(
                 sso.get(TRUSTED).orElse(List.of()),
+                password(sso),
                 sso.getOrDefault(USER_HEADER),
                 sso.getOrDefault(GROUPS_HEADER),
                 rules);
+    }
+
+    private static Optional<Secret> password(SectionReader sso) {
+        if (!sso.has(PASSWORD) && !sso.has(PASSWORD_FILE)) {
+            // Even the loopback address proves little: a service mesh delivers the requests of other pods from it.
+            sso.warn("has no password, so whoever connects from a trusted address can act as any user: set"
+                    + " admin.sso.password, and give it to the reverse proxy (oauth2-proxy: --basic-auth-password)");
+        }
+        Optional<Secret> password = sso.secret(PASSWORD, PASSWORD_FILE);
+        if (password.isPresent() && text(password.get()).orElse("").length() < Token.MIN_LENGTH) {
+            sso.error(sso.has(PASSWORD) ? PASSWORD : PASSWORD_FILE, TOO_SHORT.formatted("password"));
+        }
+        return password;
     }
 }

@@ -63,8 +63,10 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
      * A reverse proxy that signs users in, and names them and their groups in headers.
      *
      * @param trusted addresses of the reverse proxy
+     * @param password what the reverse proxy must send in {@code Authorization: Basic}; if empty, its address suffices
      */
-    public record SingleSignOn(List<Subnet> trusted, String userHeader, String groupsHeader, List<Rule> rules) {
+    public record SingleSignOn(
+            List<Subnet> trusted, Optional<Secret> password, String userHeader, String groupsHeader, List<Rule> rules) {
 
         public SingleSignOn {
             trusted = List.copyOf(trusted);

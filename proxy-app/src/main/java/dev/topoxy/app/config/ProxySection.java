@@ -142,6 +142,9 @@ final class ProxySection {
     /** Contains the default of {@code mode}. The start script sets it for {@code --profile sidecar}. */
     private static final String MODE_VARIABLE = "TOPOXY_MODE";
 
+    /** Contains one warning per line, from a tool that sees more of the installation than the process, such as Helm. */
+    private static final String WARNINGS_VARIABLE = "TOPOXY_STARTUP_WARNINGS";
+
     static final ConfigKey<Mode> MODE = ConfigKey.of(
             "mode",
             Types.oneOf(Mode.class),
@@ -169,7 +172,7 @@ final class ProxySection {
     /**
      * Reads the whole configuration.
      *
-     * @param environment provides the defaults of {@code mode} and {@code admin.listen}
+     * @param environment provides the defaults of {@code mode} and {@code admin.listen}, and further warnings
      * @param errors the errors and warnings of the reader
      * @throws InvalidConfigException with all errors, including those that were already found
      */
@@ -190,6 +193,11 @@ final class ProxySection {
             root.error(MODE, "viewer requires the admin port, which is all that it serves: set admin.listen");
         }
         checkConflicts(clusters, admin);
+        environment
+                .getOrDefault(WARNINGS_VARIABLE, "")
+                .lines()
+                .filter(line -> !line.isBlank())
+                .forEach(line -> errors.warn(Origin.of(WARNINGS_VARIABLE), "", line.strip()));
         errors.throwIfAny();
         return new ProxyConfig(
                 mode,

@@ -9,7 +9,7 @@ import dev.topoxy.app.config.Role;
 import dev.topoxy.app.http.Caller.Login;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import dev.topoxy.core.tls.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -25,18 +25,19 @@ final class Authenticator {
     private static final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(Authenticator.class), Duration.ofHours(1));
 
-    private static final String SCHEME = "Bearer ";
-
     private final AdminAccess access;
     private final boolean requiresLogin;
     private final List<KnownToken> tokens;
+
+    /** Empty if single sign-on has no password, or if its file cannot be used. */
+    private final Optional<byte[]> ssoPassword;
 
     private static final class KnownToken {
         private final byte[] text;
         private final Caller caller;
 
-        KnownToken(Token token, String text) {
-            this.text = text.getBytes(StandardCharsets.UTF_8);
+        KnownToken(Token token, byte[] text) {
+            this.text = text;
             this.caller = Caller.of(token.name(), Login.TOKEN, List.of(token.grant()));
         }
     }
@@ -50,6 +51,10 @@ final class Authenticator {
         this.access = access;
         this.requiresLogin = requiresLogin;
         tokens = access.tokens().stream().flatMap(token -> read(token).stream()).toList();
+        ssoPassword = access.sso()
+                .flatMap(SingleSignOn::password)
+                .flatMap(password ->
+                        read(password, "admin.sso.password", "Single sign-on is disabled. Check its password.file."));
     }
 
     /**
@@ -67,21 +72,26 @@ final class Authenticator {
     }
 
     private static Optional<KnownToken> read(Token token) {
+        return read(
+                        token.secret(),
+                        "the admin token " + LogText.quoted(token.name()),
+                        "The token is disabled. Check its token.file.")
+                .map(text -> new KnownToken(token, text));
+    }
+
+    /** Returns the text of a secret. If its file cannot be used, logs this with the consequence. */
+    private static Optional<byte[]> read(Secret secret, String name, String consequence) {
         String problem;
         try {
-            String text = token.secret().reveal().strip();
+            String text = secret.reveal().strip();
             if (text.length() >= Token.MIN_LENGTH) {
-                return Optional.of(new KnownToken(token, text));
+                return Optional.of(text.getBytes(StandardCharsets.UTF_8));
             }
             problem = "has fewer than " + Token.MIN_LENGTH + " characters";
         } catch (IOException e) {
             problem = "cannot be read";
         }
-        warnings.warn(
-                "token " + token.name(),
-                "The file of the admin token {} {}. The token is disabled. Check its token.file.",
-                LogText.quoted(token.name()),
-                problem);
+        warnings.warn(name, "The file of {} {}. {}", name, problem, consequence);
         return Optional.empty();
     }
 
@@ -94,7 +104,8 @@ final class Authenticator {
         return "Send the header 'Authorization: Bearer TOKEN' with the value of admin.token or one of admin.tokens."
                 + access.sso()
                         .map(sso -> " Or sign in at the reverse proxy, which must connect from an address in"
-                                + " admin.sso.trusted and send the header " + sso.userHeader() + " once.")
+                                + " admin.sso.trusted and send the header " + sso.userHeader() + " once"
+                                + (sso.password().isPresent() ? ", with admin.sso.password." : "."))
                         .orElse("");
     }
 
@@ -105,17 +116,18 @@ final class Authenticator {
                     : Caller.anonymous(Role.VIEW, Role.ADMINISTER);
         }
         // An unknown token is no reason to stop, because a reverse proxy may pass on that of its identity provider.
-        return byToken(credentials.headers().get(HttpHeaderNames.AUTHORIZATION, ""))
-                .or(() -> access.sso().flatMap(sso -> byHeaders(sso, credentials)))
+        return credentials
+                .bearerToken()
+                .flatMap(this::byToken)
+                .or(() -> access.sso()
+                        .filter(sso -> isReverseProxy(sso, credentials))
+                        .flatMap(sso -> byHeaders(sso, credentials)))
                 .orElse(Caller.UNKNOWN);
     }
 
     /** Compares with every token, in a time that depends only on the length of the one that was sent. */
-    private Optional<Caller> byToken(String authorization) {
-        if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-            return Optional.empty();
-        }
-        byte[] sent = authorization.substring(SCHEME.length()).strip().getBytes(StandardCharsets.UTF_8);
+    private Optional<Caller> byToken(String text) {
+        byte[] sent = text.getBytes(StandardCharsets.UTF_8);
         List<Caller> matching = tokens.stream()
                 .filter(token -> MessageDigest.isEqual(sent, token.text))
                 .map(token -> token.caller)
@@ -124,11 +136,15 @@ final class Authenticator {
         return matching.size() == 1 ? Optional.of(matching.get(0)) : Optional.empty();
     }
 
+    private boolean isReverseProxy(SingleSignOn sso, RequestCredentials credentials) {
+        return sso.trusted().stream().anyMatch(subnet -> subnet.contains(credentials.address()))
+                && (sso.password().isEmpty()
+                        || ssoPassword.filter(credentials::hasBasicPassword).isPresent());
+    }
+
     private static Optional<Caller> byHeaders(SingleSignOn sso, RequestCredentials credentials) {
         List<String> users = values(credentials, sso.userHeader());
-        if (users.size() != 1
-                || users.get(0).isEmpty()
-                || sso.trusted().stream().noneMatch(subnet -> subnet.contains(credentials.address()))) {
+        if (users.size() != 1 || users.get(0).isEmpty()) {
             return Optional.empty();
         }
         String user = users.get(0);

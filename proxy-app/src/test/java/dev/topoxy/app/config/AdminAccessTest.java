@@ -47,6 +47,32 @@ class AdminAccessTest {
         assertThat(config.restartSettings(load(""))).isEmpty();
     }
 
+    @Test
+    void single_sign_on_warns_unless_it_has_a_password() throws Exception {
+        Files.writeString(home.resolve("password"), SECRET + "\n");
+        String sso = "sso: {trusted: 127.0.0.1, roles: [{groups: ops, role: view}]%s}";
+
+        assertThat(load(sso.formatted("")).warnings())
+                .singleElement()
+                .asString()
+                .contains("can act as any user: set admin.sso.password");
+        for (String password : List.of(", password: SECRET", ", password.file: password")) {
+            ProxyConfig config = load(sso.formatted(password));
+            assertThat(config.warnings()).isEmpty();
+            assertThat(config.admin().access().sso().orElseThrow().password().orElseThrow().reveal())
+                    .isEqualTo(SECRET);
+        }
+    }
+
+    @Test
+    void each_line_of_the_variable_for_warnings_is_a_warning() throws Exception {
+        ProxyConfig config = new ConfigLoader(home, Map.of("TOPOXY_STARTUP_WARNINGS", "Set a.\n\n  Set b.\n"))
+                .fromText("test.yaml", "clusters: [{bootstrap.servers: 'b:9092'}]");
+
+        assertThat(config.warnings())
+                .containsExactly("TOPOXY_STARTUP_WARNINGS: Set a.", "TOPOXY_STARTUP_WARNINGS: Set b.");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         tokens: {name: a, token: SECRET, role: view}                     | specify a list
@@ -62,6 +88,10 @@ class AdminAccessTest {
         token: SECRET, publish: anyone                                   | cannot be combined with tokens
         sso: {roles: [{users: ann, role: view}]}                         | trusted is missing
         sso: {trusted: 127.0.0.1, roles: [{role: view}]}                 | specify users or groups
+        sso: {trusted: 127.0.0.1, password: ''}                          | password: is empty
+        sso: {trusted: 127.0.0.1, password: }                            | password: has no value
+        sso: {trusted: 127.0.0.1, password: short}                       | is shorter than 16 characters
+        sso: {trusted: 127.0.0.1, password.file: none}                   | is not a readable file
         """)
     void mistakes_are_explained_without_the_token(String admin, String message) {
         InvalidConfigException invalid = catchThrowableOfType(InvalidConfigException.class, () -> load(admin));

@@ -28,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -49,14 +50,22 @@ class RolesTest extends AbstractAdminServerTest {
         return "Authorization: Bearer " + TOKEN + token.name();
     }
 
+    private static String basic(String credentials) {
+        return "Authorization: Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static AdminAccess sso(String trusted) {
+        return sso(trusted, Optional.empty());
+    }
+
+    private static AdminAccess sso(String trusted, Optional<Secret> password) {
         List<Rule> rules = List.of(
                 new Rule(List.of("a*"), List.of(), Grant.forAll(Role.VIEW)),
                 new Rule(List.of(), List.of("orders", "büro"), BUILD.grant()));
         return new AdminAccess(
                 List.of(VIEWER),
                 Optional.of(new SingleSignOn(
-                        List.of(Subnet.parse(trusted)), "X-Forwarded-User", "X-Forwarded-Groups", rules)),
+                        List.of(Subnet.parse(trusted)), password, "X-Forwarded-User", "X-Forwarded-Groups", rules)),
                 Publish.AUTHORIZED);
     }
 
@@ -132,6 +141,42 @@ class RolesTest extends AbstractAdminServerTest {
         assertThat(request("GET /echo/x", ANN, "X-Forwarded-For: 127.0.0.2"))
                 .startsWith("HTTP/1.1 401")
                 .contains("admin.sso.trusted");
+    }
+
+    @Test
+    void with_a_password_a_trusted_address_alone_cannot_name_a_user() throws Exception {
+        Optional<Secret> password = Optional.of(Secret.of(TOKEN));
+        start(sso("127.0.0.1", password));
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(200);
+        assertThat(status("GET /echo/x", ANN, basic("urn:user:ann:" + TOKEN))).isEqualTo(200);
+
+        assertThat(request("GET /echo/x", ANN)).startsWith("HTTP/1.1 401").contains("admin.sso.password");
+        for (String wrong : List.of(
+                basic("ann:"),
+                basic(TOKEN),
+                basic("ann:x" + TOKEN),
+                basic("ann:" + TOKEN + "x"),
+                "Authorization: Basic %",
+                "Authorization: Bearer " + TOKEN)) {
+            assertThat(status("GET /echo/x", ANN, wrong)).as(wrong).isEqualTo(401);
+        }
+
+        change(sso("127.0.0.2", password));
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(401);
+    }
+
+    @Test
+    void a_password_follows_its_file_and_an_empty_file_lets_nobody_in(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), TOKEN + "\n");
+        AdminAccess access = sso("127.0.0.1", Optional.of(Secret.fromFile(file)));
+        start(access);
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(200);
+
+        Files.writeString(file, "");
+        change(access);
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(401);
+        assertThat(status("GET /echo/x", ANN, basic("ann:"))).isEqualTo(401);
+        assertThat(status("GET /echo/x", ANN)).isEqualTo(401);
     }
 
     @Test
