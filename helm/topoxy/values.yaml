@@ -18,8 +18,8 @@ commonLabels: {}
 clusterDomain: cluster.local
 
 image:
-  # Image repository.
-  repository: topoxy/topoxy
+  # Repository to which you have pushed the image. The default only finds an image that you have loaded into the nodes.
+  repository: localhost/topoxy
   # Image tag. Defaults to the appVersion of the chart.
   tag: ""
   # Image digest (`sha256:…`), used instead of the tag.
@@ -43,8 +43,8 @@ store:
   # Settings of the store, such as `topic`. See docs/stores.md. Values can contain `${VARIABLE}` from `env`.
   config: {}
   sasl:
-    # SASL mechanism of the `kafka` store: `PLAIN`, `SCRAM-SHA-256` or `SCRAM-SHA-512`. Defaults to the login in
-    # `upstream.sasl`.
+    # SASL mechanism of the `kafka` store: `PLAIN`, `SCRAM-SHA-256` or `SCRAM-SHA-512`. If empty, the store uses the
+    # login of `upstream`.
     mechanism: ""
     # User name of the `kafka` store.
     username: ""
@@ -52,6 +52,9 @@ store:
     existingSecret: ""
     # Key of the password in the Secret.
     key: password
+  tls:
+    # Secret with `tls.crt` and `tls.key` of the `kafka` store. Defaults to `upstream.tls.clientSecret`.
+    clientSecret: ""
 
 persistence:
   # Creates a volume for the `file` store of the gateway.
@@ -91,6 +94,8 @@ service:
   loadBalancerSourceRanges: []
   # `Cluster`, or `Local` to preserve client addresses, for `type: LoadBalancer`.
   externalTrafficPolicy: Cluster
+  # `PreferClose` connects pods to a gateway in their own zone, if there is one. Requires Kubernetes 1.31.
+  trafficDistribution: ""
 
 tls:
   # Enables TLS for clients of the gateway.
@@ -123,6 +128,9 @@ tls:
     renewBefore: 360h
 
 upstream:
+  # Confirms that everyone who reaches a gateway may act as the user of `upstream.sasl` or `upstream.tls.clientSecret`.
+  # Gateways still log a warning unless `tls.clientAuth` is `required`.
+  sharedLogin: false
   commandConfig:
     # Secret with a `client.properties`, and the keystores that it names by relative paths.
     existingSecret: ""
@@ -157,8 +165,10 @@ upstream:
 admin:
   # Port for health checks, metrics, the API and the web page.
   port: 9190
-  # Secret with the token for the API and the web page. By default, the token is the pod's `metadata.uid`. Set a Secret
-  # if others can see the UIDs of pods, for example through kube-state-metrics.
+  # `all`, or `own` to serve only the applications that connect through the pod. Set `own` for sidecars.
+  applications: all
+  # Secret with the administrator's token. By default, the token is the pod's `metadata.uid`. Set a Secret if others can
+  # see the UIDs of pods, for example through kube-state-metrics.
   existingSecret: ""
   # Key of the token in the Secret.
   key: token
@@ -177,6 +187,34 @@ admin:
     # Secret with `tls.crt` and `tls.key` for this port. If empty, the port uses plain HTTP, and tokens are sent
     # without encryption.
     existingSecret: ""
+
+oauth2Proxy:
+  # Adds oauth2-proxy to the pod of the viewer, or to the gateways if there is no viewer. Requires `sso.roles` in
+  # `viewer.admin` or `admin`.
+  enabled: false
+  # Image of oauth2-proxy.
+  image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.1
+  # Port of its container and of the Service. Point your Ingress at it.
+  port: 4180
+  # Address of the page in the browser, such as `https://topoxy.example.com`.
+  url: ""
+  # Issuer of your OpenID Connect provider.
+  issuerUrl: ""
+  # Client id at the provider.
+  clientId: topoxy
+  # Claim of the ID token that lists the user's groups.
+  groupsClaim: groups
+  # Secret with the keys `client-secret`, `cookie-secret` and `password`.
+  existingSecret: ""
+  # Additional arguments, such as `--scope=openid email groups`.
+  extraArgs: []
+  # Resources of its container.
+  resources:
+    requests:
+      cpu: 10m
+      memory: 32Mi
+    limits:
+      memory: 128Mi
 
 shutdown:
   # Time after SIGTERM during which a gateway still accepts connections, so that endpoints can be updated. A classic
@@ -261,18 +299,26 @@ networkPolicy:
   clients: []
   # Peers that may connect to the admin port. If empty, only probes of the node are allowed.
   monitoring: []
-  # Peers that the gateway may connect to, in addition to DNS. If empty, all peers are allowed.
+  # Peers that may connect to oauth2-proxy, such as your ingress controller. If empty, all peers are allowed.
+  users: []
+  # Peers that the pods may connect to, in addition to DNS: the brokers, and the provider of oauth2-proxy. If empty, all
+  # peers are allowed.
   brokers: []
 
 monitoring:
-  # Also scrapes `/metrics/applications`, the lag and rates of applications. Requires `admin.existingSecret`.
+  # Also scrapes `/metrics/applications`, the lag and rates of applications. Set `monitoring.token` too.
   applications: false
+  # Name of the token that Prometheus sends for `monitoring.applications`: an entry with the role `view` in
+  # `admin.tokens`, and in `viewer.admin.tokens`.
+  token: ""
   # TLS configuration of Prometheus for `admin.tls`, such as `insecureSkipVerify: true`.
   tlsConfig: {}
   podMonitor:
     # Creates a PodMonitor for the Prometheus operator. In sidecar mode, it selects the injected containers in all
     # namespaces.
     enabled: false
+    # Namespaces in which sidecars are scraped for `monitoring.applications`, each with the token in its own Secret.
+    namespaces: []
     # Scrape interval.
     interval: 30s
     # Labels that the Prometheus operator selects.
@@ -311,6 +357,18 @@ viewer:
   # Adds a Deployment and a Service that show the applications of all sidecars. It uses the values for the service
   # account, labels, annotations, node selector and tolerations of gateway pods.
   enabled: false
+  # The viewer's own `existingSecret`, `key`, `tokensSecret`, `tokens`, `sso`, `allowedHosts` and `tls`, as in `admin`.
+  # If you set any, it inherits only `port`, `open` and `tls` from `admin`.
+  admin: {}
+  # Values of `store` that differ for the viewer, such as its own user in `sasl`.
+  store: {}
+  # Values of `upstream` that differ for the viewer, such as its own `commandConfig`.
+  upstream: {}
+  # Environment variables of the viewer, in addition to `env`.
+  env: []
+  networkPolicy:
+    # Creates a NetworkPolicy for the viewer, with the peers `monitoring`, `users` and `brokers` of `networkPolicy`.
+    enabled: false
   resources:
     # Resource requests of the viewer.
     requests:

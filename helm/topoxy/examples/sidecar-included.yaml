@@ -1,8 +1,25 @@
-# For a chart that depends on this one and includes the sidecar in its pods.
+# For a chart that depends on this one and includes the sidecar in its pods. The sidecar logs in for the application,
+# which uses security.protocol=PLAINTEXT. The store has another user.
 mode: sidecar
-bootstrapServers: kafka:9092
+bootstrapServers: kafka-bootstrap.kafka:9093
 injection:
   enabled: false
+upstream:
+  tls:
+    enabled: true
+    caSecret: kafka-ca
+  sasl:
+    mechanism: SCRAM-SHA-512
+    username: orders
+    existingSecret: orders-kafka-user
+store:
+  sasl:
+    mechanism: SCRAM-SHA-512
+    username: orders-topoxy
+    existingSecret: orders-topoxy-store-user
+admin:
+  applications: own
+  existingSecret: orders-topoxy-token
 resources:
   requests:
     cpu: 50m

@@ -12,10 +12,16 @@
 {{- $_ := append ($admin.tokens | default list) $token | set $admin "tokens" -}}
 {{- end -}}
 {{- with .Values.admin.sso -}}
-{{- $_ := set $admin "sso" . -}}
+{{- $_ := deepCopy . | set $admin "sso" -}}
 {{- end -}}
 {{- with .Values.admin.allowedHosts -}}
 {{- $_ := set $admin "allowed.hosts" . -}}
+{{- end -}}
+{{- if include "topoxy.hasOauth2Proxy" . -}}
+{{- $admin = mergeOverwrite $admin (include "topoxy.oauth2Proxy.admin" . | fromYaml) -}}
+{{- end -}}
+{{- if eq (toString .Values.admin.applications) "own" -}}
+{{- $_ := set $admin "applications" "own" -}}
 {{- end -}}
 {{- if .Values.admin.tls.existingSecret -}}
 {{- $_ := dict
@@ -164,6 +170,9 @@ plugin.config:
 {{- if .Values.store.sasl.mechanism -}}
 {{- fail "store.sasl: the kafka store uses the credentials of upstream.commandConfig: remove one of them" -}}
 {{- end -}}
+{{- if (.Values.store.tls).clientSecret -}}
+{{- fail "store.tls: the kafka store uses the credentials of upstream.commandConfig: remove one of them" -}}
+{{- end -}}
 {{- else if .Values.store.sasl.mechanism -}}
 {{ toYaml .Values.store.sasl }}
 {{- else if and .Values.upstream.sasl.mechanism (not (hasKey .Values.store.config "client.sasl.jaas.config")) -}}
@@ -171,6 +180,15 @@ plugin.config:
 {{- fail "store.sasl: the kafka store cannot use the OAUTHBEARER login of upstream.sasl: set another user, or client.sasl.jaas.config in store.config" -}}
 {{- end -}}
 {{ pick .Values.upstream.sasl "mechanism" "username" "existingSecret" "key" | toYaml }}
+{{- end }}
+{{- end }}
+
+{{/* Secret with the client certificate of the kafka store. Empty if it has none. */}}
+{{- define "topoxy.storeCertificate" -}}
+{{- if .Values.upstream.tls.enabled -}}
+{{ (.Values.store.tls).clientSecret | default .Values.upstream.tls.clientSecret }}
+{{- else if (.Values.store.tls).clientSecret -}}
+{{- fail "store.tls.clientSecret: requires TLS for broker connections: set upstream.tls.enabled" -}}
 {{- end }}
 {{- end }}
 
@@ -184,7 +202,7 @@ client.security.protocol: {{ empty $sasl | ternary "" "SASL_" }}{{ $tls.enabled 
 client.ssl.truststore.type: PEM
 client.ssl.truststore.location: /etc/topoxy/upstream-ca/{{ $tls.caKey }}
 {{- end }}
-{{- if and $tls.enabled $tls.clientSecret }}
+{{- if include "topoxy.storeCertificate" . }}
 client.ssl.keystore.type: PEM
 client.ssl.keystore.certificate.chain: ${TOPOXY_STORE_CERTIFICATE}
 client.ssl.keystore.key: ${TOPOXY_STORE_KEY}

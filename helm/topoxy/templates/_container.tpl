@@ -79,20 +79,26 @@ runAsGroup: 65532
       name: {{ .existingSecret }}
       key: {{ .key }}
 {{- end }}
-{{- with .Values.upstream.tls }}
-{{- if and .enabled .clientSecret }}
+{{- with include "topoxy.storeCertificate" . }}
 - name: TOPOXY_STORE_CERTIFICATE
   valueFrom:
     secretKeyRef:
-      name: {{ .clientSecret }}
+      name: {{ . }}
       key: tls.crt
 - name: TOPOXY_STORE_KEY
   valueFrom:
     secretKeyRef:
-      name: {{ .clientSecret }}
+      name: {{ . }}
       key: tls.key
 {{- end }}
 {{- end }}
+{{- if include "topoxy.hasOauth2Proxy" . }}
+- name: TOPOXY_SSO_PASSWORD
+  {{- dict "key" "password" "Values" .Values | include "topoxy.oauth2Proxy.secret" | nindent 2 }}
+{{- end }}
+{{- with include "topoxy.warnings" (.Parent | default .) }}
+- name: TOPOXY_STARTUP_WARNINGS
+  value: {{ toJson . }}
 {{- end }}
 {{- with .Values.env }}
 {{ toYaml . }}

@@ -20,6 +20,11 @@
 {{ include "topoxy.fullname" . | trunc 41 | trimSuffix "-" }}-viewer
 {{- end }}
 
+{{/* The value in which users configure the admin port of this mode, for messages. */}}
+{{- define "topoxy.adminValue" -}}
+{{ eq .Values.mode "viewer" | ternary "viewer.admin" "admin" }}
+{{- end }}
+
 {{- define "topoxy.selector" -}}
 app.kubernetes.io/name: {{ include "topoxy.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}

@@ -109,6 +109,9 @@ spec:
             {{- with include "topoxy.secretMounts" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
+        {{- if include "topoxy.hasOauth2Proxy" . }}
+        {{- include "topoxy.oauth2Proxy.container" . | nindent 8 }}
+        {{- end }}
       volumes:
         - name: tmp
           emptyDir:

@@ -2,9 +2,6 @@
 {{- if and (ne .Values.admin.open "metrics") (or $monitoring.podMonitor.enabled $monitoring.serviceMonitor.enabled) }}
 {{- fail "admin.open: Prometheus reads the metrics without a token: set admin.open: metrics, or disable podMonitor and serviceMonitor" }}
 {{- end }}
-{{- if and $monitoring.applications (not .Values.admin.existingSecret) }}
-{{- fail "monitoring.applications: Prometheus needs the same token for all pods: set admin.existingSecret" }}
-{{- end }}
 {{- include "topoxy.monitors" . }}
 {{- if $monitoring.prometheusRule.enabled }}
 ---

@@ -1,4 +1,8 @@
 {{- if and (eq .Values.mode "gateway") .Values.networkPolicy.enabled }}
+{{ include "topoxy.networkPolicy" . }}
+{{- end }}
+
+{{- define "topoxy.networkPolicy" -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,6 +17,7 @@ spec:
     - Egress
     {{- end }}
   ingress:
+    {{- if eq .Values.mode "gateway" }}
     - ports:
         - port: {{ .Values.service.port }}
           {{- if eq .Values.access "ports" }}
@@ -27,6 +32,15 @@ spec:
               app.kubernetes.io/instance: {{ $.Release.Name }}
               app.kubernetes.io/component: test
       {{- end }}
+    {{- end }}
+    {{- if include "topoxy.hasOauth2Proxy" . }}
+    - ports:
+        - port: {{ .Values.oauth2Proxy.port }}
+      {{- with .Values.networkPolicy.users }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - ports:
         - port: {{ $.Values.admin.port }}

@@ -45,13 +45,22 @@ metadata:
     {{- include "topoxy.labels" . | nindent 4 }}
     topoxy.dev/service: admin
 spec:
-  type: ClusterIP
-  selector:
-    {{- include "topoxy.selector" . | nindent 4 }}
-  ports:
-    - name: admin
-      port: {{ .Values.admin.port }}
-      targetPort: admin
+  {{- include "topoxy.adminService" . | nindent 2 }}
+{{- end }}
+
+{{- define "topoxy.adminService" -}}
+type: ClusterIP
+selector:
+  {{- include "topoxy.selector" . | nindent 2 }}
+ports:
+  - name: admin
+    port: {{ .Values.admin.port }}
+    targetPort: admin
+  {{- if include "topoxy.hasOauth2Proxy" . }}
+  - name: sso
+    port: {{ .Values.oauth2Proxy.port }}
+    targetPort: sso
+  {{- end }}
 {{- end }}
 
 {{- define "topoxy.service" -}}
@@ -65,6 +74,9 @@ loadBalancerSourceRanges:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy }}
+{{- end }}
+{{- with .Values.service.trafficDistribution }}
+trafficDistribution: {{ . }}
 {{- end }}
 selector:
   {{- include "topoxy.selector" . | nindent 2 }}

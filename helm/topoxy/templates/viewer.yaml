@@ -3,13 +3,8 @@
 {{- fail "viewer.enabled: a viewer reads the topics of the kafka store: set store.type: kafka" }}
 {{- end }}
 {{- $serviceAccount := include "topoxy.serviceAccountName" . }}
-{{- /* The shared templates see a release whose mode, name and sizes are those of the viewer. */}}
-{{- $values := deepCopy .Values }}
-{{- $_ := set $values "mode" "viewer" }}
-{{- $_ := set $values "fullnameOverride" (include "topoxy.viewerName" .) }}
-{{- $_ := set $values "resources" .Values.viewer.resources }}
-{{- $_ := set $values "jvm" (dict "options" .Values.jvm.options) }}
-{{- with dict "Values" $values "Release" .Release "Chart" .Chart "Capabilities" .Capabilities }}
+{{- $values := include "topoxy.viewerValues" . | fromYaml }}
+{{- with dict "Values" $values "Parent" . "Release" .Release "Chart" .Chart "Capabilities" .Capabilities }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -71,6 +66,9 @@ spec:
           volumeMounts:
             {{- . | nindent 12 }}
           {{- end }}
+        {{- if include "topoxy.hasOauth2Proxy" . }}
+        {{- include "topoxy.oauth2Proxy.container" . | nindent 8 }}
+        {{- end }}
       {{- with include "topoxy.secretVolumes" . | trim }}
       volumes:
         {{- . | nindent 8 }}
@@ -90,13 +88,11 @@ metadata:
   {{- include "topoxy.metadata" . | nindent 2 }}
     topoxy.dev/service: admin
 spec:
-  type: ClusterIP
-  selector:
-    {{- include "topoxy.selector" . | nindent 4 }}
-  ports:
-    - name: admin
-      port: {{ .Values.admin.port }}
-      targetPort: admin
+  {{- include "topoxy.adminService" . | nindent 2 }}
+{{- if (.Values.viewer.networkPolicy).enabled }}
+---
+{{ include "topoxy.networkPolicy" . }}
+{{- end }}
 {{- include "topoxy.monitors" . }}
 {{- end }}
 {{- end }}

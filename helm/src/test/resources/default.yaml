@@ -156,7 +156,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: topoxy
-          image: topoxy/topoxy:0.1.0
+          image: localhost/topoxy:0.1.0
           imagePullPolicy: IfNotPresent
           command:
             - java

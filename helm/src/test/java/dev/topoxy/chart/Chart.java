@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Renders the chart of this module. */
 final class Chart {
     static final Path DIRECTORY = Path.of("topoxy").toAbsolutePath();
     static final Path EXAMPLES = DIRECTORY.resolve("examples");
+    static final String NAMESPACE = "streams";
 
     /** The first version that supports all features of the chart. */
     static final String KUBERNETES = "1.36.0";
@@ -33,11 +35,31 @@ final class Chart {
 
     /** Renders the chart with values in YAML. */
     static Manifests render(String values) {
+        return withFile(values, file -> render(values, command().withValuesFile(file)));
+    }
+
+    /** Returns the notes that {@code helm install} prints for values in YAML. */
+    static String notes(String values) {
+        String output = withFile(
+                values,
+                file -> new Helm(DIRECTORY)
+                        .install()
+                        .clientOnly()
+                        .dryRun()
+                        .withKubeVersion(KUBERNETES)
+                        .withName("topoxy")
+                        .withNamespace(NAMESPACE)
+                        .withValuesFile(file)
+                        .call()
+                        .getOutput());
+        return output.substring(output.indexOf("\nNOTES:"));
+    }
+
+    private static <T> T withFile(String values, Function<Path, T> command) {
         try {
             Path file = Files.createTempFile("values", ".yaml");
             try {
-                Files.writeString(file, values);
-                return render(values, command().withValuesFile(file));
+                return command.apply(Files.writeString(file, values));
             } finally {
                 Files.delete(file);
             }
@@ -59,11 +81,19 @@ final class Chart {
                 .template()
                 .withKubeVersion(KUBERNETES)
                 .withName("topoxy")
-                .withNamespace("streams");
+                .withNamespace(NAMESPACE);
     }
 
     private static Manifests render(String what, TemplateCommand command) {
         return Manifests.of(what, command.call());
+    }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static List<Path> examples() {

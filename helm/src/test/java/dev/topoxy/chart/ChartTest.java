@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.LintResult;
-import dev.topoxy.app.config.ConfigLoader;
-import dev.topoxy.app.config.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,23 +39,9 @@ class ChartTest {
     private static final Path README = Chart.DIRECTORY.resolve("README.md");
     private static final Path DOCS = Path.of("..", "docs", "monitoring");
 
-    private static final String MOUNTS = "/etc/topoxy/";
-    private static final Pattern FILE = Pattern.compile(Pattern.quote(MOUNTS) + "([\\w./-]+)");
-
     private static final Pattern INSTALL = Pattern.compile("^helm install (?:.*\\\\\n)*.*$", Pattern.MULTILINE);
     private static final Pattern SET = Pattern.compile("--set ([\\w.]+)=(\\S+)");
     private static final Pattern VALUES_FILE = Pattern.compile("-f (\\S+)");
-
-    /** Values for all variables in the rendered configurations. */
-    private static final Map<String, String> ENVIRONMENT = Map.of(
-            "TOPOXY_ADMIN_TOKEN",
-            "11111111-2222-3333-4444-555555555555",
-            "TOPOXY_STORE_PASSWORD",
-            "p",
-            "TOPOXY_STORE_CERTIFICATE",
-            "c",
-            "TOPOXY_STORE_KEY",
-            "k");
 
     @TempDir
     Path directory;
@@ -94,6 +78,10 @@ class ChartTest {
                                 + " {insecureSkipVerify: true}, podMonitor: {enabled: true}, serviceMonitor: {enabled: true}}\n",
                         SIDECAR + "admin: {tls: {existingSecret: a}}\n",
                         "upstream: {commandConfig: {existingSecret: kafka}}\n",
+                        GATEWAY + "upstream: {tls: {enabled: true}}\nstore: {tls: {clientSecret: s}}\n",
+                        GATEWAY + SingleSignOnTest.OAUTH2_PROXY + "networkPolicy: {enabled: true}\n"
+                                + "admin: {tls: {existingSecret: a}, sso: {roles: [{groups: ops, role: view}]}}\n",
+                        SIDECAR + "viewer: {enabled: true, networkPolicy: {enabled: true}}\n",
                         GATEWAY + "admin: {open: nothing}\n",
                         SIDECAR + "admin: {open: nothing}\n",
                         SIDECAR + VIEWER + "upstream: {tls: {enabled: true, caSecret: ca}, sasl: {mechanism: PLAIN,"
@@ -101,15 +89,7 @@ class ChartTest {
                         SIDECAR + "injection: {namespaceLabels: {streams: 'yes'}, labelValue: orders, failurePolicy:"
                                 + " Ignore}\nmonitoring: {podMonitor: {enabled: true}}\n"
                                 + "env: [{name: A, value: \"$(B) \\\"quoted\\\" \\\\ ü\"}]\n"),
-                Chart.examples().stream().map(ChartTest::read));
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+                Chart.examples().stream().map(Chart::read));
     }
 
     @Test
@@ -137,27 +117,12 @@ class ChartTest {
     void the_rendered_configuration_is_valid(String values) {
         List<String> configurations = Chart.render(values).configurations();
         boolean rendered = !values.contains("injection:\n  enabled: false");
-        assertThat(configurations).hasSize((rendered ? 1 : 0) + (values.contains(VIEWER) ? 1 : 0));
+        boolean viewer = Manifests.yaml(values).at("/viewer/enabled").asBoolean();
+        assertThat(configurations).hasSize((rendered ? 1 : 0) + (viewer ? 1 : 0));
         for (String configuration : configurations) {
-            assertThatCode(() -> load(configuration)).as(configuration).doesNotThrowAnyException();
-        }
-    }
-
-    /** Loads a configuration after creating the files that the chart would mount. */
-    private void load(String configuration) throws IOException {
-        for (String file : FILE.matcher(configuration)
-                .results()
-                .map(found -> found.group(1))
-                .toList()) {
-            Path path = directory.resolve(file);
-            Files.createDirectories(path.getParent());
-            Files.writeString(path, file.endsWith(".properties") ? "bootstrap.servers=SSL://kafka:9093" : "x");
-        }
-        try {
-            new ConfigLoader(directory, ENVIRONMENT)
-                    .fromText("topoxy.yaml", configuration.replace(MOUNTS, directory + "/"));
-        } catch (InvalidConfigException e) {
-            throw new AssertionError(e.errors().toString(), e);
+            assertThatCode(() -> Configuration.load(directory, configuration))
+                    .as(configuration)
+                    .doesNotThrowAnyException();
         }
     }
 
@@ -243,16 +208,36 @@ class ChartTest {
     }
 
     @Test
-    void prometheus_reads_the_metrics_of_applications_with_the_token() {
-        Manifests manifests = Chart.render(SIDECAR + VIEWER + "admin: {existingSecret: t}\n"
-                + "monitoring: {applications: true, podMonitor: {enabled: true}}\n");
+    void clients_can_prefer_the_gateways_of_their_zone() {
+        Manifests manifests = Chart.render(GATEWAY + "service: {trafficDistribution: PreferClose}\n"
+                + "access: sni\nbrokers: {count: 2}\ntls: {enabled: true, existingSecret: t}\n");
 
-        assertThat(manifests.ofKind("PodMonitor")).hasSize(2).allSatisfy(monitor -> {
-            assertThat(monitor.findValuesAsText("path")).containsExactly("/metrics", "/metrics/applications");
-            assertThat(monitor.at("/spec/podMetricsEndpoints/1/authorization/credentials/name")
-                            .asText())
-                    .isEqualTo("t");
-        });
+        assertThat(manifests.ofKind("Service"))
+                .filteredOn(service -> service.at("/spec/ports/0/name").asText().equals("kafka"))
+                .extracting(service -> service.at("/spec/trafficDistribution").asText())
+                .containsExactly("PreferClose", "PreferClose", "PreferClose");
+    }
+
+    /** With {@code --reuse-values}, Helm ignores the defaults of the new chart. Null removes a default too. */
+    @ParameterizedTest
+    @ValueSource(strings = {GATEWAY, SIDECAR})
+    void an_upgrade_works_without_the_defaults_of_newer_values(String mode) {
+        String values = mode + """
+                admin: {existingSecret: t, applications: null}
+                monitoring: {applications: true, token: null, podMonitor: {enabled: true, namespaces: null}}
+                networkPolicy: {enabled: true, users: null}
+                oauth2Proxy: null
+                service: {trafficDistribution: null}
+                store: {tls: null}
+                upstream: {tls: {enabled: true, clientSecret: c}, sharedLogin: null, commandConfig: null}
+                viewer: {enabled: true, admin: null, store: null, upstream: null, env: null, networkPolicy: null}
+                """;
+        String withDefaults = values.replaceAll(", \\w+: null|(?m)^\\w+: (null|\\{\\w+: null})$", "");
+
+        assertThat(withDefaults).doesNotContain("null");
+        assertThat(Chart.render(values).text())
+                .isEqualTo(Chart.render(withDefaults).text());
+        assertThat(Chart.notes(values)).isEqualTo(Chart.notes(withDefaults));
     }
 
     @Test
@@ -324,7 +309,16 @@ class ChartTest {
                 GATEWAY + "admin: {open: health}\nmonitoring: {podMonitor: {enabled: true}}|set admin.open: metrics",
                 SIDECAR + "store: {type: file}|use kafka",
                 SIDECAR + VIEWER + "store: {type: memory}|set store.type: kafka",
-                GATEWAY + "monitoring: {applications: true}|set admin.existingSecret",
+                GATEWAY + "monitoring: {applications: true}|set monitoring.token",
+                GATEWAY + "monitoring: {applications: true, token: p}\n"
+                        + "admin: {tokensSecret: t, tokens: [{name: p, role: administer}]}|add {name: p, role: view}",
+                SIDECAR + "monitoring: {applications: true, token: p, podMonitor: {enabled: true}}\n"
+                        + "admin: {tokensSecret: t, tokens: [{name: p, role: view}]}|list the namespaces",
+                GATEWAY + "store: {tls: {clientSecret: s}}|set upstream.tls.enabled",
+                SIDECAR + SingleSignOnTest.OAUTH2_PROXY + "|set viewer.enabled",
+                SIDECAR + VIEWER + SingleSignOnTest.OAUTH2_PROXY + "|viewer.admin.sso.roles: say what",
+                GATEWAY + SingleSignOnTest.OAUTH2_PROXY
+                        + "admin: {sso: {trusted: 10.0.0.0/8, roles: [{users: a, role: view}]}}|sets this: remove it",
                 SIDECAR + "sidecar: {native: false}|set sidecar.native: true"
             })
     void contradictory_values_are_rejected_with_a_fix(String valuesAndMessage) {
@@ -411,7 +405,7 @@ class ChartTest {
     void included_and_injected_sidecars_are_equal() throws IOException {
         Manifests injected = Chart.render(Chart.EXAMPLES.resolve("sidecar-injected.yaml"));
         JsonNode policy = injected.only("MutatingAdmissionPolicy");
-        JsonNode pod = Including.chart(directory, read(Chart.EXAMPLES.resolve("sidecar-injected.yaml")))
+        JsonNode pod = Including.chart(directory, Chart.read(Chart.EXAMPLES.resolve("sidecar-injected.yaml")))
                 .only("Pod")
                 .path("spec");
         assertThat(pod.at("/initContainers/0")).isEqualTo(InjectedContainer.of(policy));
@@ -424,11 +418,11 @@ class ChartTest {
     @ParameterizedTest
     @ValueSource(strings = {"sidecar-included.yaml", "sidecar-classic.yaml"})
     void a_sidecar_can_be_included(String example) throws Exception {
-        JsonNode container = Including.chart(directory, read(Chart.EXAMPLES.resolve(example)))
+        JsonNode container = Including.chart(directory, Chart.read(Chart.EXAMPLES.resolve(example)))
                 .only("Pod")
                 .at("/spec/initContainers/0");
         Model.validate("v1 Container", container);
-        load(Manifests.value(container.at("/env/0")));
+        Configuration.load(directory, Manifests.value(container.at("/env/0")));
         assertThat(container.at("/lifecycle/postStart").isMissingNode())
                 .isEqualTo(example.equals("sidecar-included.yaml"));
     }

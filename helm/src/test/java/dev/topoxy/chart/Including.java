@@ -22,6 +22,13 @@ final class Including {
 
     private Including() {}
 
+    /** Renders sidecars in the pod of an application, where they equal injected ones, and gateways on their own. */
+    static Manifests ifSidecar(Path directory, String values) throws IOException {
+        return Manifests.yaml(values).path("mode").asText().equals("sidecar")
+                ? chart(directory, values)
+                : Chart.render(values);
+    }
+
     /** Creates the application's chart in a directory and renders it with values for Topoxy. */
     static Manifests chart(Path directory, String values) throws IOException {
         Path chart = directory.resolve("orders");

@@ -2,6 +2,7 @@ package dev.topoxy.chart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,17 +71,40 @@ record Manifests(String source, String text, List<JsonNode> all) {
         return found.get(0);
     }
 
-    /** Returns the configurations of Topoxy, from the environment of gateways and sidecars. */
-    List<String> configurations() {
-        Stream<JsonNode> gateways =
-                ofKind("Deployment").map(deployment -> deployment.at("/spec/template/spec/containers/0/env"));
-        Stream<JsonNode> sidecars = ofKind("MutatingAdmissionPolicy")
-                .map(policy -> InjectedContainer.of(policy).path("env"));
-        return Stream.concat(gateways, sidecars)
-                .flatMap(env -> env.findParents("name").stream())
-                .filter(variable -> variable.path("name").asText().equals("TOPOXY_CONFIG"))
-                .map(Manifests::value)
+    /** Returns the objects of a kind that belong to the gateway, the sidecars or the viewer. */
+    Stream<JsonNode> ofComponent(String component, String kind) {
+        return ofKind(kind)
+                .filter(object -> object.at("/metadata/labels/app.kubernetes.io~1component")
+                        .asText()
+                        .equals(component));
+    }
+
+    /** Returns the containers that run Topoxy: those of gateways and the viewer, then sidecars. */
+    List<JsonNode> proxies() {
+        return Stream.of(
+                        ofKind("Deployment").map(deployment -> deployment.at("/spec/template/spec/containers/0")),
+                        ofKind("MutatingAdmissionPolicy").map(InjectedContainer::of),
+                        ofKind("Pod")
+                                .flatMap(pod -> pod.at("/spec/initContainers").valueStream()))
+                .flatMap(containers -> containers)
                 .toList();
+    }
+
+    /** Returns the configuration of each of the {@link #proxies}. */
+    List<String> configurations() {
+        return proxies().stream()
+                .map(container -> value(variable(container, "TOPOXY_CONFIG")))
+                .toList();
+    }
+
+    /** Returns an environment variable of a container, or a missing node. */
+    static JsonNode variable(JsonNode container, String name) {
+        return container
+                .path("env")
+                .valueStream()
+                .filter(variable -> variable.path("name").asText().equals(name))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
     }
 
     /** Returns the value of an environment variable, in which Kubernetes replaces {@code $$} with a dollar sign. */

@@ -120,7 +120,7 @@ class KubernetesIT {
         shell.run("cd orders; helm dependency update; helm install orders .");
 
         assertThat(shell.run("kubectl get deployment orders -o jsonpath={..initContainers[0].image}"))
-                .contains("topoxy/topoxy:");
+                .contains("localhost/topoxy:");
     }
 
     @Test

@@ -198,7 +198,8 @@ final class ProxySection {
         }
         if (mode == Mode.VIEWER && served == ServedApplications.OWN) {
             adminSection.error(
-                    AdminSection.APPLICATIONS, "'own' leaves nothing to show, because a viewer has no clients: set all");
+                    AdminSection.APPLICATIONS,
+                    "'own' leaves nothing to show, because a viewer has no clients: set all");
         }
         if (mode == Mode.SIDECAR) {
             AdminSection.checkSidecar(adminSection, admin, configs);

@@ -59,7 +59,13 @@ class AdminAccessTest {
         for (String password : List.of(", password: SECRET", ", password.file: password")) {
             ProxyConfig config = load(sso.formatted(password));
             assertThat(config.warnings()).isEmpty();
-            assertThat(config.admin().access().sso().orElseThrow().password().orElseThrow().reveal())
+            assertThat(config.admin()
+                            .access()
+                            .sso()
+                            .orElseThrow()
+                            .password()
+                            .orElseThrow()
+                            .reveal())
                     .isEqualTo(SECRET);
         }
     }

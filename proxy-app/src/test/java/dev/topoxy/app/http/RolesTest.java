@@ -51,7 +51,8 @@ class RolesTest extends AbstractAdminServerTest {
     }
 
     private static String basic(String credentials) {
-        return "Authorization: Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        return "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
     private static AdminAccess sso(String trusted) {

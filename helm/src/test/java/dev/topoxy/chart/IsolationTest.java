@@ -1,0 +1,158 @@
+package dev.topoxy.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks what a team gets from the examples. It can read every Secret that its pods use or receive. */
+class IsolationTest {
+    private static final String EXAMPLES = "dev.topoxy.chart.Chart#examples";
+    private static final String SIDECAR = "mode: sidecar\nbootstrapServers: kafka:9092\n";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @MethodSource(EXAMPLES)
+    void no_secret_of_the_viewer_reaches_a_sidecar_or_an_application(Path example) throws IOException {
+        assertThat(leakedSecrets(Chart.read(example))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "admin: {existingSecret: leaked}",
+                "admin: {existingSecret: leaked}\ninjection: {enabled: false}",
+                "admin: {tokensSecret: leaked, tokens: [{name: orders, role: view}]}",
+                "admin: {tls: {existingSecret: leaked}}",
+                "upstream: {commandConfig: {existingSecret: leaked}}",
+                "env: [{name: A, valueFrom: {secretKeyRef: {name: leaked, key: a}}}]"
+            })
+    void a_viewer_without_values_of_its_own_shares_the_secrets_of_sidecars(String values) throws IOException {
+        assertThat(leakedSecrets(SIDECAR + "viewer: {enabled: true}\n" + values))
+                .containsExactly("leaked");
+    }
+
+    /** Returns the Secrets of the viewer's pod that the pods of applications use, or that Prometheus sends to them. */
+    private Set<String> leakedSecrets(String values) throws IOException {
+        Manifests manifests = Including.ifSidecar(directory, values);
+        Set<String> ofViewer = secrets(manifests.ofComponent("viewer", "Deployment"));
+        ofViewer.retainAll(secrets(Stream.concat(
+                manifests.ofKind("Pod").filter(pod -> pod.at("/spec").has("initContainers")),
+                manifests.ofComponent("sidecar", "PodMonitor"))));
+        return ofViewer;
+    }
+
+    private static Set<String> secrets(Stream<JsonNode> objects) {
+        Set<String> names = new HashSet<>();
+        objects.forEach(object -> {
+            names.addAll(object.findValuesAsText("secretName"));
+            Stream.of("secretKeyRef", "secretRef", "credentials")
+                    .flatMap(reference -> object.findValues(reference).stream())
+                    .forEach(reference -> names.add(reference.path("name").asText()));
+        });
+        return names;
+    }
+
+    @ParameterizedTest
+    @MethodSource(EXAMPLES)
+    void sidecars_serve_only_their_own_applications_and_know_no_other_team(Path example) throws IOException {
+        for (JsonNode configuration : configurations(example)) {
+            if (configuration.path("mode").asText().equals("sidecar")) {
+                JsonNode admin = configuration.path("admin");
+                assertThat(admin.path("applications").asText()).isEqualTo("own");
+                assertThat(admin.has("sso")).isFalse();
+                assertThat(admin.path("tokens").findValues("applications")).isEmpty();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(EXAMPLES)
+    void applications_never_act_as_the_user_of_the_store(Path example) throws IOException {
+        assertThat(configurations(example)).isNotEmpty().allSatisfy(configuration -> {
+            JsonNode upstream = configuration.at("/clusters/0/upstream");
+            assertThat(upstream.path("client.login").asText()).isNotEqualTo("shared");
+            assertThat(upstream.path("tls").has("ssl.key.location")).isFalse();
+            if (upstream.has("sasl")) {
+                assertThat(configuration
+                                .at("/clusters/0/topology.description/plugin.config/client.sasl.jaas.config")
+                                .asText())
+                        .contains("username=")
+                        .doesNotContain("username=" + upstream.at("/sasl/sasl.username"));
+            }
+        });
+    }
+
+    private List<JsonNode> configurations(Path example) throws IOException {
+        return Including.ifSidecar(directory, Chart.read(example)).configurations().stream()
+                .map(Manifests::yaml)
+                .toList();
+    }
+
+    @Test
+    void the_injection_gives_nothing_to_the_containers_of_the_application() {
+        JsonNode policy =
+                Chart.render(Chart.EXAMPLES.resolve("sidecar-teams.yaml")).only("MutatingAdmissionPolicy");
+
+        assertThat(policy.at("/spec/mutations").findValuesAsText("expression"))
+                .isNotEmpty()
+                .noneMatch(expression -> expression.contains("/spec/containers"));
+    }
+
+    @Test
+    void the_store_can_have_its_own_certificate() {
+        Manifests manifests = Chart.render(SIDECAR
+                + "upstream: {tls: {enabled: true, clientSecret: orders}}\nstore: {tls: {clientSecret: store}}");
+
+        assertThat(Stream.of("TOPOXY_STORE_CERTIFICATE", "TOPOXY_STORE_KEY"))
+                .map(name -> Manifests.variable(manifests.proxies().get(0), name))
+                .map(variable -> variable.at("/valueFrom/secretKeyRef/name").asText())
+                .containsOnly("store");
+    }
+
+    @Test
+    void prometheus_sends_each_namespace_only_its_own_token_for_viewing() {
+        Manifests manifests = Chart.render(Chart.EXAMPLES.resolve("sidecar-teams.yaml"));
+
+        assertThat(manifests.ofKind("PodMonitor").map(IsolationTest::scrapes))
+                .containsExactlyInAnyOrder(
+                        "any namespace: [/metrics] with []",
+                        "orders: [/metrics/applications] with [topoxy-tokens/prometheus]",
+                        "payments: [/metrics/applications] with [topoxy-tokens/prometheus]",
+                        "streams: [/metrics, /metrics/applications] with [topoxy-viewer-tokens/prometheus]");
+    }
+
+    @Test
+    void without_a_token_for_viewing_prometheus_still_uses_that_of_the_administrator() {
+        Manifests manifests = Chart.render(SIDECAR + "viewer: {enabled: true}\nadmin: {existingSecret: t}\n"
+                + "monitoring: {applications: true, podMonitor: {enabled: true}}\n");
+
+        assertThat(manifests.ofKind("PodMonitor").map(IsolationTest::scrapes))
+                .containsExactlyInAnyOrder(
+                        "any namespace: [/metrics, /metrics/applications] with [t/token]",
+                        "streams: [/metrics, /metrics/applications] with [t/token]");
+    }
+
+    private static String scrapes(JsonNode monitor) {
+        String namespace = monitor.at("/spec/namespaceSelector/any").asBoolean()
+                ? "any namespace"
+                : monitor.at("/metadata/namespace").asText();
+        List<String> tokens = monitor.findValues("credentials").stream()
+                .map(token ->
+                        token.path("name").asText() + "/" + token.path("key").asText())
+                .toList();
+        return namespace + ": " + monitor.findValuesAsText("path") + " with " + tokens;
+    }
+}

@@ -1,0 +1,130 @@
+package dev.topoxy.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the warnings about values that work but are unsafe. */
+class WarningsTest {
+    private static final String GATEWAY = "bootstrapServers: kafka:9092\n";
+    private static final String SIDECAR = "mode: sidecar\n" + GATEWAY;
+    private static final String OWN = "admin: {applications: own}\n";
+    private static final String VIEWER = "viewer: {enabled: true}\n";
+    private static final String LOGIN = "sasl: {mechanism: PLAIN, username: orders, existingSecret: orders}";
+    private static final String CERTIFICATE = "tls: {enabled: true, clientSecret: orders}";
+    private static final String STORE = "store: {sasl: {mechanism: PLAIN, username: store, existingSecret: store}}\n";
+    private static final String ROLES = "roles: [{groups: ops, role: view}]";
+    private static final String PREFIX = "WARNING: ";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                GATEWAY + "image: {repository: topoxy/topoxy}|push it to your own registry",
+                SIDECAR + "|set admin.applications: own",
+                SIDECAR + VIEWER + "admin: {applications: own, existingSecret: t}|set viewer.admin.existingSecret",
+                SIDECAR + "admin: {applications: own, existingSecret: t}\n"
+                        + "viewer: {enabled: true, admin: {existingSecret: t}}|set viewer.admin.existingSecret",
+                SIDECAR + VIEWER + "admin: {applications: own, tokensSecret: t, tokens: [{name: a, role: view}]}"
+                        + "|set viewer.admin.tokensSecret",
+                SIDECAR + VIEWER + "admin: {applications: own, tls: {existingSecret: t}}"
+                        + "|set viewer.admin.tls.existingSecret",
+                SIDECAR + VIEWER + "admin: {applications: own, sso: {trusted: 10.0.0.1, password: p, " + ROLES + "}}"
+                        + "|move them to viewer.admin.sso",
+                SIDECAR
+                        + "admin: {applications: own, tokensSecret: t, tokens: [{name: a, role: view, applications: [a]}]}"
+                        + "|move them to viewer.admin.tokens",
+                GATEWAY + "admin: {sso: {trusted: 10.0.0.0/8, " + ROLES + "}}|set admin.sso.password",
+                GATEWAY + "viewer: {enabled: true, admin: {sso: {trusted: 10.0.0.0/8, " + ROLES + "}}}"
+                        + "|set viewer.admin.sso.password",
+                GATEWAY + "admin: {existingSecret: t}\nmonitoring: {applications: true}|set monitoring.token",
+                GATEWAY + STORE + "upstream: {" + LOGIN + "}|upstream.sharedLogin: true",
+                GATEWAY + "store: {type: memory}\nupstream: {" + CERTIFICATE + "}|upstream.sharedLogin: true",
+                GATEWAY + STORE + "clusterSettings: {upstream: {sasl: {sasl.username: a}}}|upstream.sharedLogin: true",
+                SIDECAR + OWN + "upstream: {" + LOGIN + "}|set another user in store.sasl",
+                SIDECAR + OWN + "upstream: {" + LOGIN + "}\nstore: {" + LOGIN + "}|set another user in store.sasl",
+                SIDECAR + OWN + "upstream: {" + CERTIFICATE + "}|set another certificate in store.tls.clientSecret",
+                SIDECAR + OWN + "upstream: {commandConfig: {existingSecret: k, clientLogin: shared}}|set it to own"
+            })
+    void unsafe_values_warn_at_the_installation_and_at_each_start(String valuesAndFix) {
+        String[] parts = valuesAndFix.split("\\|", 2);
+        List<String> printed = printed(parts[0]);
+
+        assertThat(printed).singleElement().asString().contains(parts[1]);
+        assertThat(Chart.render(parts[0]).proxies())
+                .isNotEmpty()
+                .allSatisfy(container -> assertThat(logged(container)).isEqualTo(printed));
+    }
+
+    @Test
+    void each_warning_has_its_own_line_in_every_kind_of_container() throws IOException {
+        String values = SIDECAR + VIEWER + "admin: {existingSecret: t}\nupstream: {" + LOGIN + "}\n";
+        List<String> printed = printed(values);
+
+        assertThat(printed).hasSize(3);
+        assertThat(Including.chart(directory, values).proxies())
+                .hasSize(3)
+                .allSatisfy(container -> assertThat(logged(container)).isEqualTo(printed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                GATEWAY + STORE + "upstream: {sharedLogin: true, " + LOGIN + "}",
+                GATEWAY + STORE + "upstream: {" + LOGIN
+                        + "}\nnetworkPolicy: {enabled: true, clients: [{podSelector: {}}]}",
+                GATEWAY + STORE + "upstream: {" + LOGIN + "}\n"
+                        + "tls: {enabled: true, existingSecret: t, clientAuth: required, clientCaSecret: ca}",
+                GATEWAY + VIEWER + "admin: {existingSecret: t}",
+                SIDECAR + OWN + "upstream: {" + CERTIFICATE + "}\nstore: {tls: {clientSecret: store}}",
+                SIDECAR + OWN + "upstream: {commandConfig: {existingSecret: k}, " + LOGIN + "}",
+                SIDECAR + "store: {type: memory}\nupstream: {" + LOGIN + "}"
+            })
+    void safe_values_do_not_warn(String values) {
+        assertThat(printed(values)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.topoxy.chart.Chart#examples")
+    void no_example_warns(Path example) throws IOException {
+        assertThat(printed(Chart.read(example))).isEmpty();
+        for (String configuration :
+                Including.ifSidecar(directory, Chart.read(example)).configurations()) {
+            assertThat(Configuration.load(directory, configuration).warnings())
+                    .map(Object::toString)
+                    .as("The examples have no certificate for the admin port")
+                    .allMatch(warning -> warning.contains("admin.tls"));
+        }
+    }
+
+    @Test
+    void the_notes_say_that_the_default_image_is_not_published() {
+        assertThat(Chart.notes(GATEWAY)).contains("localhost/topoxy:", "set image.repository");
+        assertThat(Chart.notes(GATEWAY + "image: {repository: registry.example.com/topoxy}"))
+                .doesNotContain("image.repository");
+    }
+
+    private static List<String> printed(String values) {
+        return Chart.notes(values)
+                .lines()
+                .filter(line -> line.startsWith(PREFIX))
+                .map(line -> line.substring(PREFIX.length()))
+                .toList();
+    }
+
+    private static List<String> logged(JsonNode container) {
+        return Manifests.value(Manifests.variable(container, "TOPOXY_STARTUP_WARNINGS"))
+                .lines()
+                .toList();
+    }
+}

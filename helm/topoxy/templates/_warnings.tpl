@@ -1,0 +1,114 @@
+{{/*
+Values that work but are unsafe, one on each line, with the fix. NOTES.txt prints them, and each pod logs them when it
+starts.
+*/}}
+{{- define "topoxy.warnings" -}}
+{{- $lines := list -}}
+{{- range list "image" "sidecars" "viewer" "sso" "prometheus" "logins" -}}
+{{- $lines = include (print "topoxy.warnings." .) $ | splitList "\n" | concat $lines -}}
+{{- end -}}
+{{- compact $lines | join "\n" -}}
+{{- end }}
+
+{{/* The default of earlier releases, which --reuse-values keeps. */}}
+{{- define "topoxy.warnings.image" -}}
+{{- if regexMatch "^((index\\.)?docker\\.io/)?topoxy/topoxy$" .Values.image.repository }}
+image.repository: Topoxy is not published as {{ .Values.image.repository }}, so nodes may pull someone else's image: push it to your own registry, and set image.repository
+{{- end }}
+{{- end }}
+
+{{- define "topoxy.warnings.sidecars" -}}
+{{- if eq .Values.mode "sidecar" }}
+{{- if and (eq .Values.store.type "kafka") (ne (toString .Values.admin.applications) "own") }}
+admin.applications: each sidecar serves the applications of all teams: set admin.applications: own in the chart's values
+{{- end }}
+{{- $ofTeams := list }}
+{{- range .Values.admin.tokens }}
+{{- if .applications }}{{ $ofTeams = append $ofTeams .name }}{{ end }}
+{{- end }}
+{{- if and .Values.injection.enabled $ofTeams }}
+admin.tokens: the sidecars of all teams get the tokens {{ join ", " $ofTeams }}: move them to viewer.admin.tokens, and replace them
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "topoxy.warnings.viewer" -}}
+{{- if and (eq .Values.mode "sidecar") (.Values.viewer).enabled }}
+{{- $viewer := (include "topoxy.viewerValues" . | fromYaml).admin }}
+{{- $ofSidecars := list .Values.admin.existingSecret .Values.admin.tokensSecret .Values.admin.tls.existingSecret | compact }}
+{{- $ofViewer := dict
+    "viewer.admin.existingSecret" $viewer.existingSecret
+    "viewer.admin.tokensSecret" $viewer.tokensSecret
+    "viewer.admin.tls.existingSecret" $viewer.tls.existingSecret
+    "oauth2Proxy.existingSecret" (.Values.oauth2Proxy).existingSecret }}
+{{- range $value, $secret := $ofViewer }}
+{{- if has $secret $ofSidecars }}
+{{ $value }}: sidecars get the viewer's Secret {{ $secret }}, so every team can read it: set {{ $value }} to a new Secret that only the viewer uses
+{{- end }}
+{{- end }}
+{{- if and .Values.admin.sso (not (include "topoxy.viewerHasOwnAdmin" .)) }}
+admin.sso: sidecars get the single sign-on settings of the viewer: move them to viewer.admin.sso
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "topoxy.warnings.sso" -}}
+{{- $sections := dict }}
+{{- $viewer := (.Values.viewer).enabled }}
+{{- if not (include "topoxy.hasOauth2Proxy" .) }}
+{{- $_ := set $sections "admin.sso" .Values.admin.sso }}
+{{- end }}
+{{- if and $viewer (not (.Values.oauth2Proxy).enabled) }}
+{{- $_ := set $sections "viewer.admin.sso" (.Values.viewer.admin).sso }}
+{{- end }}
+{{- range $value, $sso := $sections }}
+{{- if and $sso (not (pick ($sso | default dict) "password" "password.file")) }}
+{{ $value }}: every pod that connects from a trusted address can act as any user: set oauth2Proxy.enabled, or set {{ $value }}.password to a variable from a Secret, and give that to your reverse proxy
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "topoxy.warnings.prometheus" -}}
+{{- with .Values.monitoring }}
+{{- if and .applications (not .token) }}
+monitoring.applications: Prometheus holds the administrator's token{{ if eq $.Values.mode "sidecar" }}, and sends it to labeled pods in every namespace{{ end }}: set monitoring.token to a token with the role view, and replace the administrator's
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Logins that the proxy lends to its clients. */}}
+{{- define "topoxy.warnings.logins" -}}
+{{- $upstream := .Values.upstream }}
+{{- $settings := (.Values.clusterSettings).upstream | default dict }}
+{{- $file := include "topoxy.commandConfigSecret" . }}
+{{- $lendsFile := or (and $file (eq (toString ($upstream.commandConfig).clientLogin) "shared")) (eq (get $settings "client.login") "shared") }}
+{{- /* With SASL, brokers take the user from the login, not from the certificate. */}}
+{{- $storeLogsIn := or .Values.store.sasl.mechanism (hasKey .Values.store.config "client.sasl.jaas.config") }}
+{{- $lent := "" }}
+{{- if or $upstream.sasl.mechanism $settings.sasl }}
+{{- $lent = "upstream.sasl" }}
+{{- else if and $upstream.tls.enabled $upstream.tls.clientSecret (not $storeLogsIn) }}
+{{- $lent = "upstream.tls.clientSecret" }}
+{{- end }}
+
+{{- $restricted := or (and .Values.tls.enabled (eq .Values.tls.clientAuth "required")) (and .Values.networkPolicy.enabled .Values.networkPolicy.clients) }}
+{{- if and $lent (eq .Values.mode "gateway") (not (or $restricted $upstream.sharedLogin)) }}
+{{ $lent }}: every pod that reaches the gateway acts as this user: remove it so that clients log in themselves, restrict them with tls.clientAuth or networkPolicy.clients, or confirm it with upstream.sharedLogin: true
+{{- end }}
+
+{{- if eq .Values.store.type "kafka" }}
+{{- $effect := "clients act as the user of the store, so they can read and forge the records of all applications" }}
+{{- if $lendsFile }}
+{{- if not $storeLogsIn }}
+upstream.commandConfig.clientLogin: {{ $effect }}: set it to own, and put a user for the clients into upstream.sasl or upstream.tls.clientSecret
+{{- end }}
+{{- else if $file }}
+{{- else if eq $lent "upstream.sasl" }}
+{{- if or (not $storeLogsIn) (and .Values.store.sasl.mechanism (eq .Values.store.sasl.username $upstream.sasl.username)) }}
+upstream.sasl: {{ $effect }}: set another user in store.sasl, and let only that one use the topics of the store
+{{- end }}
+{{- else if and $lent (eq (include "topoxy.storeCertificate" .) $upstream.tls.clientSecret) }}
+upstream.tls.clientSecret: {{ $effect }}: set another certificate in store.tls.clientSecret, and let only that one use the topics of the store
+{{- end }}
+{{- end }}
+{{- end }}
