@@ -60,7 +60,7 @@ final class Containers implements AutoCloseable {
         topoxy = new GenericContainer<>(image)
                 .withNetwork(network)
                 .withEnv("TOPOXY_CONFIG", """
-                        admin: {listen: "0.0.0.0:%d", insecure: true}
+                        admin: {listen: "0.0.0.0:%d", token: token-of-the-test, insecure: true}
                         clusters:
                           - bootstrap.servers: kafka:9092
                             listen: 0.0.0.0:%d

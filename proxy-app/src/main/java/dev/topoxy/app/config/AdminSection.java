@@ -41,8 +41,8 @@ final class AdminSection {
             "insecure",
             Types.BOOLEAN,
             "false",
-            "Set `true` to allow access from other machines without a token or without TLS, for example if a "
-                    + "reverse proxy provides both.");
+            "Set `true` if something else encrypts the traffic from other machines, such as a service mesh. It also "
+                    + "allows a port without any token, with a warning.");
 
     static final Section SECTION = new Section(
             "admin",
@@ -57,10 +57,8 @@ final class AdminSection {
         AdminAccess access = AccessSection.read(admin);
         Optional<ServerTlsSettings> tls =
                 admin.optionalSection(TlsSection.ADMIN).flatMap(section -> TlsSection.readServer(section, List.of()));
-        if (!admin.getOrDefault(INSECURE)) {
-            listen.filter(address -> !isLoopback(address.host()))
-                    .ifPresent(address -> checkProtection(admin, address, access, tls));
-        }
+        boolean insecure = admin.getOrDefault(INSECURE);
+        listen.ifPresent(address -> checkProtection(admin, address, access, tls, insecure));
         return new AdminConfig(
                 listen,
                 tls,
@@ -76,26 +74,54 @@ final class AdminSection {
                 : admin.parse(LISTEN, LISTEN_VARIABLE, variable).orElse(Optional.empty());
     }
 
+    /** An empty token is most likely a missing secret, so {@code insecure} does not excuse it. */
+    private static void checkWithoutLogin(SectionReader admin, HostPort address, boolean insecure) {
+        ConfigKey<String> token = AccessSection.ADMIN_TOKEN;
+        boolean hasEmptyToken = admin.get(token).isPresent();
+        if (isLoopback(address.host())) {
+            if (hasEmptyToken) {
+                admin.warn(token, "is empty, so local processes need no token: set one, or remove this setting");
+            }
+        } else if (hasEmptyToken) {
+            admin.error(token, "is empty, and " + exposed(address) + ": create a token with 'openssl rand -hex 32'");
+        } else if (insecure) {
+            admin.warn(
+                    INSECURE,
+                    "whoever reaches '" + address + "' sees all applications and can change log levels: set"
+                            + " admin.token, or listen on 127.0.0.1");
+        } else {
+            admin.error(
+                    LISTEN,
+                    exposed(address) + ", but no token is set: set admin.token, listen on 127.0.0.1, or set"
+                            + " admin.insecure: true if access is restricted in another way");
+        }
+    }
+
+    private static String exposed(HostPort address) {
+        return "'" + address + "' can be reached from other machines";
+    }
+
     private static void checkProtection(
-            SectionReader admin, HostPort address, AdminAccess access, Optional<ServerTlsSettings> tls) {
-        String exposed = "'" + address + "' can be reached from other machines";
+            SectionReader admin,
+            HostPort address,
+            AdminAccess access,
+            Optional<ServerTlsSettings> tls,
+            boolean insecure) {
         boolean requiresCertificates = tls.filter(settings -> settings.clientAuth() == ClientAuthentication.REQUIRED)
                 .isPresent();
         if (!access.requiresLogin() && !requiresCertificates) {
-            admin.error(
-                    LISTEN,
-                    exposed + ", but no token is set: set admin.token, listen on 127.0.0.1, or set admin.insecure: true"
-                            + " if access is restricted in another way");
-        } else if (tls.isEmpty() && !access.tokens().isEmpty()) {
+            checkWithoutLogin(admin, address, insecure);
+        } else if (tls.isEmpty() && !access.tokens().isEmpty() && !isLoopback(address.host()) && !insecure) {
             admin.warn(
                     LISTEN,
-                    exposed + ", and the token is sent without encryption: set admin.tls, listen on 127.0.0.1, or set"
+                    exposed(address)
+                            + ", and the token is sent without encryption: set admin.tls, listen on 127.0.0.1, or set"
                             + " admin.insecure: true if a reverse proxy provides TLS");
         }
     }
 
     /** Unknown host names count as loopback. Binding the listener reports them. */
-    private static boolean isLoopback(String host) {
+    static boolean isLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

@@ -1,6 +1,7 @@
 package dev.topoxy.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.config.AdminAccess.Grant;
@@ -14,17 +15,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the settings for tokens and single sign-on. */
 class AdminAccessTest {
 
     private static final String SECRET = "0123456789abcdef";
 
+    private static final String INSECURE = "listen: '0.0.0.0:9190', insecure: true";
+
     @TempDir
     Path home;
 
     private ProxyConfig load(String admin) throws InvalidConfigException {
-        return new ConfigLoader(home, Map.of())
+        return new ConfigLoader(home, Map.of("EMPTY", ""))
                 .fromText(
                         "test.yaml",
                         "admin: {" + admin.replace("SECRET", SECRET)
@@ -59,9 +63,56 @@ class AdminAccessTest {
         for (String password : List.of(", password: SECRET", ", password.file: password")) {
             ProxyConfig config = load(sso.formatted(password));
             assertThat(config.warnings()).isEmpty();
-            assertThat(config.admin().access().sso().orElseThrow().password().orElseThrow().reveal())
+            assertThat(config.admin()
+                            .access()
+                            .sso()
+                            .orElseThrow()
+                            .password()
+                            .orElseThrow()
+                            .reveal())
                     .isEqualTo(SECRET);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "token: ''",
+                "token: ' '",
+                "token: ",
+                "token: '${EMPTY}'",
+                "token: '${UNSET:-}'",
+                "token: '', tokens: []",
+                "tokens: '${EMPTY}'",
+                "tokens: [{}]",
+                "tokens: [~]",
+                "tokens: [{name: a, token: '${EMPTY}', role: view}]"
+            })
+    void an_empty_token_never_opens_the_port_to_other_machines(String token) {
+        assertThatThrownBy(() -> load(INSECURE + ", " + token))
+                .isInstanceOf(InvalidConfigException.class)
+                .hasMessageContaining("admin.token");
+    }
+
+    @Test
+    void an_empty_token_file_leaves_the_port_locked() throws Exception {
+        Files.writeString(home.resolve("empty"), " \n");
+        ProxyConfig config = load(INSECURE + ", token: '', tokens: [{name: a, token.file: empty, role: view}]");
+
+        assertThat(config.admin().access().requiresLogin()).isTrue();
+        assertThat(config.warnings()).singleElement().asString().contains("the token is disabled");
+    }
+
+    @Test
+    void a_port_that_is_open_to_other_machines_or_by_an_empty_token_warns() throws Exception {
+        assertThat(load(INSECURE).warnings())
+                .singleElement()
+                .asString()
+                .contains("sees all applications", "set admin.token");
+        assertThat(load("token: '${EMPTY}'").warnings())
+                .singleElement()
+                .asString()
+                .contains("admin.token: is empty");
     }
 
     @Test
