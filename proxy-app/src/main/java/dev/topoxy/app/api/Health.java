@@ -3,6 +3,7 @@ package dev.topoxy.app.api;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.http.AccessControl.Access;
 import dev.topoxy.app.http.AdminResponse;
+import dev.topoxy.app.http.Caller;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Json;
 import dev.topoxy.app.metrics.Metric;
@@ -94,19 +95,24 @@ public final class Health implements MetricSource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/livez", Access.HEALTH, request -> status(200, "alive", List.of())),
+                Route.get("/livez", Access.HEALTH, request -> status(200, "alive")),
                 Route.get(
                         "/startupz",
                         Access.HEALTH,
-                        request -> status(listening ? 200 : 503, listening ? "started" : "starting", List.of())),
-                Route.get("/readyz", Access.HEALTH, request -> readiness()));
+                        request -> status(listening ? 200 : 503, listening ? "started" : "starting")),
+                Route.get("/readyz", Access.HEALTH, request -> readiness(request.caller())));
     }
 
-    private AdminResponse readiness() {
+    /** Failures contain addresses of brokers, so only callers with a role get their text. */
+    private AdminResponse readiness(Caller caller) {
         List<Finding> findings = findings();
         boolean ready = isReady(findings);
         boolean degraded = findings.stream().anyMatch(finding -> finding.failure.isPresent());
-        return status(ready ? 200 : 503, ready ? (degraded ? "degraded" : "ready") : "not ready", findings);
+        return status(
+                ready ? 200 : 503,
+                ready ? (degraded ? "degraded" : "ready") : "not ready",
+                findings,
+                caller.role().isPresent());
     }
 
     private List<Finding> findings() {
@@ -125,8 +131,12 @@ public final class Health implements MetricSource {
                 && (brokers.isEmpty() || brokers.stream().anyMatch(finding -> finding.failure.isEmpty()));
     }
 
+    private static AdminResponse status(int status, String text) {
+        return status(status, text, List.of(), false);
+    }
+
     /** Writes the response without records, so that a proxy that only gets health checks never loads Jackson databind. */
-    private static AdminResponse status(int status, String text, List<Finding> findings) {
+    private static AdminResponse status(int status, String text, List<Finding> findings, boolean withFailures) {
         String body = Json.object(json -> {
             json.writeStringField("status", text);
             if (!findings.isEmpty()) {
@@ -135,7 +145,7 @@ public final class Health implements MetricSource {
                     json.writeStartObject();
                     json.writeStringField("condition", finding.condition.name);
                     json.writeBooleanField("ok", finding.failure.isEmpty());
-                    if (finding.failure.isPresent()) {
+                    if (withFailures && finding.failure.isPresent()) {
                         json.writeStringField("failure", finding.failure.get());
                     }
                     json.writeEndObject();

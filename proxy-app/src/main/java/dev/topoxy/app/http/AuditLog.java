@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the changes that are made through the API, with who has made them. */
+/** Logs the changes that are made through the API, with who has made them, and the logins that fail. */
 public final class AuditLog {
 
     /** The name of the logger. */
@@ -16,9 +16,22 @@ public final class AuditLog {
     private static final Logger log = LoggerFactory.getLogger(NAME);
     private static final RateLimitedLog refusals = new RateLimitedLog(log, Duration.ofSeconds(10));
 
+    /** Separate, so that callers without a login cannot suppress the other messages. */
+    private static final RateLimitedLog failedLogins = new RateLimitedLog(log, Duration.ofMinutes(1));
+
     private static final int MAX_BODY_CHARS = 100;
 
     private AuditLog() {}
+
+    /**
+     * Logs a failed login.
+     *
+     * @param reason must not contain any text of the request, which may be a mistyped secret
+     */
+    static void addFailedLogin(InetAddress address, String reason) {
+        String from = address.getHostAddress();
+        failedLogins.warn(from + reason, "Refused a login from {}: {}", from, reason);
+    }
 
     /** Logs a request for a change that has succeeded or was forbidden. */
     static void add(AdminRequest request, InetAddress address, int status) {

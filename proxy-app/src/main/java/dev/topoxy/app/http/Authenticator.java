@@ -109,6 +109,7 @@ final class Authenticator {
                         .orElse("");
     }
 
+    /** Returns the caller. Adds credentials that identify nobody to the audit log. */
     Caller identify(RequestCredentials credentials) {
         if (!requiresLogin) {
             return access.publish() == Publish.ANYONE
@@ -116,13 +117,26 @@ final class Authenticator {
                     : Caller.anonymous(Role.VIEW, Role.ADMINISTER);
         }
         // An unknown token is no reason to stop, because a reverse proxy may pass on that of its identity provider.
-        return credentials
+        Optional<Caller> caller = credentials
                 .bearerToken()
                 .flatMap(this::byToken)
                 .or(() -> access.sso()
                         .filter(sso -> isReverseProxy(sso, credentials))
-                        .flatMap(sso -> byHeaders(sso, credentials)))
-                .orElse(Caller.UNKNOWN);
+                        .flatMap(sso -> byHeaders(sso, credentials)));
+        if (caller.isEmpty()) {
+            failure(credentials).ifPresent(reason -> AuditLog.addFailedLogin(credentials.address(), reason));
+        }
+        return caller.orElse(Caller.UNKNOWN);
+    }
+
+    /** Returns why a request has identified nobody, or empty if it has not tried to. */
+    private Optional<String> failure(RequestCredentials credentials) {
+        return access.sso()
+                .filter(sso -> credentials.headers().contains(sso.userHeader()))
+                .map(sso -> isReverseProxy(sso, credentials)
+                        ? "the header " + sso.userHeader() + " is empty or repeated"
+                        : "it names a user, but does not match admin.sso.trusted or admin.sso.password")
+                .or(() -> credentials.bearerToken().map(token -> "the token is invalid"));
     }
 
     /** Compares with every token, in a time that depends only on the length of the one that was sent. */

@@ -41,6 +41,22 @@ class HealthTest extends AbstractAdminServerTest {
     }
 
     @Test
+    void only_a_caller_with_a_login_learns_why_a_condition_fails() throws Exception {
+        String token = "0123456789abcdef";
+        start(Optional.of(token), AdminConfig.Open.HEALTH);
+        health.listening();
+        health.addBrokers("brokers of main", () -> Optional.of("broker1:9092 refuses connections."));
+
+        assertThat(request("GET /readyz"))
+                .startsWith("HTTP/1.1 503")
+                .contains("{\"condition\":\"brokers of main\",\"ok\":false}")
+                .doesNotContain("broker1");
+        assertThat(request("GET /readyz", "Authorization: Bearer " + token))
+                .startsWith("HTTP/1.1 503")
+                .contains("broker1:9092 refuses connections.");
+    }
+
+    @Test
     void a_proxy_that_drains_is_alive_and_not_ready() throws Exception {
         start();
         health.listening();

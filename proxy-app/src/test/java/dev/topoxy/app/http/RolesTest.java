@@ -17,9 +17,11 @@ import dev.topoxy.app.config.AdminConfig.Open;
 import dev.topoxy.app.config.Role;
 import dev.topoxy.core.handshake.ProxyProtocolPolicy.Subnet;
 import dev.topoxy.core.tls.Secret;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +54,8 @@ class RolesTest extends AbstractAdminServerTest {
     }
 
     private static String basic(String credentials) {
-        return "Authorization: Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        return "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
     private static AdminAccess sso(String trusted) {
@@ -329,24 +333,55 @@ class RolesTest extends AbstractAdminServerTest {
     }
 
     @Test
-    void changes_are_logged_with_their_caller_and_without_its_token() throws Exception {
+    void changes_are_logged_with_their_caller_and_without_its_token() throws Throwable {
         Token auditor = token("auditor", BUILD.grant());
         start(AdminAccess.of(auditor));
+        List<String> log = auditLog(() -> {
+            request("GET /echo/x", bearer(auditor));
+            raw(head("POST /upload/orders-%0A", bearer(auditor), "Content-Length: 2", "Connection: close") + "{}");
+            request("PUT /level", bearer(auditor));
+        });
+
+        assertThat(log)
+                .containsExactly(
+                        "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n' with '{}'",
+                        "Refused a change by token 'auditor' from 127.0.0.1: 'PUT /level'");
+    }
+
+    @Test
+    void failed_logins_are_logged_once_for_each_address_and_without_their_secrets() throws Throwable {
+        Authenticator authenticator = new Authenticator(sso("192.0.2.0/24", Optional.of(Secret.of(TOKEN))));
+        List<String> log = auditLog(() -> {
+            for (int i = 0; i < 100; i++) {
+                authenticator.identify(credentials("192.0.2.1", "Accept: */*"));
+                authenticator.identify(credentials("192.0.2.2", bearer(VIEWER)));
+                authenticator.identify(credentials("192.0.2.3", bearer(VIEWER) + i));
+                authenticator.identify(credentials("192.0.2.4", ANN));
+            }
+        });
+
+        assertThat(log)
+                .containsExactly(
+                        "Refused a login from 192.0.2.3: the token is invalid",
+                        "Refused a login from 192.0.2.4: it names a user, but does not match admin.sso.trusted or"
+                                + " admin.sso.password");
+    }
+
+    /** Tests share the loopback address, and with it the limit of the log. */
+    private static RequestCredentials credentials(String address, String header) throws IOException {
+        String[] parts = header.split(": ", 2);
+        return new RequestCredentials(InetAddress.getByName(address), new DefaultHttpHeaders().add(parts[0], parts[1]));
+    }
+
+    private static List<String> auditLog(Executable requests) throws Throwable {
         Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.NAME);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.setLevel(Level.INFO);
         logger.addAppender(log);
         try {
-            request("GET /echo/x", bearer(auditor));
-            raw(head("POST /upload/orders-%0A", bearer(auditor), "Content-Length: 2", "Connection: close") + "{}");
-            request("PUT /level", bearer(auditor));
-
-            assertThat(log.list)
-                    .map(ILoggingEvent::getFormattedMessage)
-                    .containsExactly(
-                            "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n' with '{}'",
-                            "Refused a change by token 'auditor' from 127.0.0.1: 'PUT /level'");
+            requests.execute();
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
