@@ -72,6 +72,16 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
             trusted = List.copyOf(trusted);
             rules = List.copyOf(rules);
         }
+
+        /** Returns the rules that both have, or empty if they differ in how they recognize the reverse proxy. */
+        private Optional<SingleSignOn> retain(SingleSignOn other) {
+            List<Rule> common = rules.stream().filter(other.rules::contains).toList();
+            return Optional.of(with(common)).filter(other.with(common)::equals);
+        }
+
+        private SingleSignOn with(List<Rule> others) {
+            return new SingleSignOn(trusted, password, userHeader, groupsHeader, others);
+        }
     }
 
     /**
@@ -99,6 +109,14 @@ public record AdminAccess(List<Token> tokens, Optional<SingleSignOn> sso, Publis
     /** Returns the access for those who have one of some tokens. */
     public static AdminAccess of(Token... tokens) {
         return new AdminAccess(List.of(tokens), Optional.empty(), Publish.AUTHORIZED);
+    }
+
+    /** Returns this access without the tokens and the roles of users that another one lacks or has changed. */
+    public AdminAccess retain(AdminAccess other) {
+        return new AdminAccess(
+                tokens.stream().filter(other.tokens::contains).toList(),
+                sso.flatMap(own -> other.sso.flatMap(own::retain)),
+                publish);
     }
 
     /** Returns whether callers must identify themselves. */

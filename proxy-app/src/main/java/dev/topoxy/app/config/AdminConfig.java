@@ -31,4 +31,8 @@ public record AdminConfig(
     public AdminConfig {
         allowedHosts = List.copyOf(allowedHosts);
     }
+
+    public AdminConfig withAccess(AdminAccess other) {
+        return new AdminConfig(listen, tls, other, open, allowedHosts);
+    }
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Collects errors and warnings, so that the user sees all of them at once. */
@@ -50,17 +51,21 @@ final class ConfigErrors {
         return lines(warnings);
     }
 
-    /** Throws an exception with all errors, if there are any. */
-    void throwIfAny() throws InvalidConfigException {
+    /**
+     * Throws an exception with all errors, if there are any.
+     *
+     * @param access see {@link InvalidConfigException#access}
+     */
+    void throwIfAny(Optional<AdminAccess> access) throws InvalidConfigException {
         if (!errors.isEmpty()) {
-            throw new InvalidConfigException(lines(errors));
+            throw new InvalidConfigException(lines(errors), access);
         }
     }
 
     /** Adds an error after which the rest of the file cannot be read. Returns an exception with all errors. */
     InvalidConfigException fatal(Origin origin, String message) {
         add(origin, "", message);
-        return new InvalidConfigException(lines(errors));
+        return new InvalidConfigException(lines(errors), Optional.empty());
     }
 
     /** Returns one line per message, in the order of the file. */

@@ -1,14 +1,22 @@
 package dev.topoxy.app.config;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Thrown when the configuration is invalid. Each error is one line for the user, in the order of the file. */
 public final class InvalidConfigException extends Exception {
     private final List<String> errors;
+    private final transient Optional<AdminAccess> access;
 
-    InvalidConfigException(List<String> errors) {
+    InvalidConfigException(List<String> errors, Optional<AdminAccess> access) {
         super(String.join(System.lineSeparator(), errors));
         this.errors = errors;
+        this.access = access;
+    }
+
+    /** Returns the tokens and roles that could be read despite the errors. Empty if the file is not even a YAML map. */
+    public Optional<AdminAccess> access() {
+        return access;
     }
 
     public List<String> errors() {

@@ -198,7 +198,7 @@ final class ProxySection {
                 .lines()
                 .filter(line -> !line.isBlank())
                 .forEach(line -> errors.warn(Origin.of(WARNINGS_VARIABLE), "", line.strip()));
-        errors.throwIfAny();
+        errors.throwIfAny(root.isMap() ? Optional.of(admin.access()) : Optional.empty());
         return new ProxyConfig(
                 mode,
                 clusters.stream().flatMap(cluster -> cluster.config().stream()).toList(),
@@ -252,9 +252,13 @@ final class ProxySection {
                     .filter(cluster -> !cluster.has(ClusterSection.NAME))
                     .forEach(cluster -> cluster.error("name is missing: it is required if there are several clusters"));
         }
-        return clusters.stream()
+        List<Cluster> read = clusters.stream()
                 .map(cluster -> ClusterSection.read(cluster, mode))
                 .toList();
+        if (mode != Mode.VIEWER) {
+            read.forEach(cluster -> cluster.config().ifPresent(config -> SharedLogin.check(cluster.reader(), config)));
+        }
+        return read;
     }
 
     /** Finds settings that are valid individually but conflict with each other. */

@@ -1,16 +1,20 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.config.AdminAccess;
+import dev.topoxy.app.config.AdminConfig;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.Removals;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.Samples;
+import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -34,6 +38,10 @@ final class Reloader implements MetricSource {
     private final Target target;
     private final ProxyConfig started;
     private ProxyConfig current;
+
+    /** The access of {@link #current}, without what a file that was not applied has removed. */
+    private AdminAccess access;
+
     private volatile Instant appliedAt = Instant.now();
 
     /** Why the file is not in use, if it is not. */
@@ -53,11 +61,17 @@ final class Reloader implements MetricSource {
     Reloader(ProxyConfig started, Target target) {
         this.started = started;
         this.current = started;
+        this.access = started.admin().access();
         this.target = target;
     }
 
     ProxyConfig current() {
         return current;
+    }
+
+    /** Returns the settings that the admin server must use now. */
+    AdminConfig admin() {
+        return current.admin().withAccess(access);
     }
 
     /** Returns why the file is not in use, as a sentence. */
@@ -101,7 +115,12 @@ final class Reloader implements MetricSource {
             if (!errors.equals(logged)) {
                 errors.forEach(log::error);
                 reject(file, "it is invalid");
+                if (e.access().isEmpty() && access.requiresLogin()) {
+                    log.warn("The previous tokens and roles of the admin port still apply, even if you have removed"
+                            + " them. Correct the file to revoke them.");
+                }
             }
+            e.access().ifPresent(this::revokeExcept);
         }
         lastAttemptNanos = System.nanoTime();
     }
@@ -114,6 +133,7 @@ final class Reloader implements MetricSource {
                     + String.join(", ", removed) + ". If the file is complete, send SIGHUP or restart the proxy.";
             log.warn(waiting);
             problem = Optional.of(waiting);
+            revokeExcept(changed.admin().access());
             return;
         }
         try {
@@ -123,6 +143,8 @@ final class Reloader implements MetricSource {
             problem = Optional.empty();
             logChange(file, changed);
             current = changed;
+            access = changed.admin().access();
+            return;
         } catch (IOException | PluginLoadException e) {
             restore();
             reject(file, String.valueOf(e.getMessage()));
@@ -131,6 +153,27 @@ final class Reloader implements MetricSource {
             restore();
             reject(file, String.valueOf(e));
         }
+        revokeExcept(changed.admin().access());
+    }
+
+    /** Revokes what a file that is not applied has removed. It grants nothing, because it may be half written. */
+    private void revokeExcept(AdminAccess inFile) {
+        AdminAccess configured = current.admin().access();
+        AdminAccess remaining = configured.retain(inFile);
+        List<String> revoked = new ArrayList<>();
+        configured.tokens().stream()
+                .filter(token -> !remaining.tokens().contains(token))
+                .forEach(token -> revoked.add("the token " + LogText.quoted(token.name())));
+        if (!remaining.sso().equals(configured.sso())) {
+            revoked.add("roles of single sign-on");
+        }
+        if (!revoked.isEmpty() && !remaining.equals(access)) {
+            log.warn(
+                    "Revoked {}, which the file has removed or changed. Other tokens and roles of the admin port still"
+                            + " apply, and new ones apply with the rest of the file.",
+                    String.join(", ", revoked));
+        }
+        access = remaining;
     }
 
     private void reject(ConfigFile file, String reason) {

@@ -190,7 +190,7 @@ public final class RunningProxy implements AutoCloseable {
     /** Applies changes of the configuration file, and of the files of tokens. */
     void update(Optional<ConfigFile> file, Request request) {
         file.ifPresent(request == Request.RELOAD ? reloader::reload : reloader::check);
-        admin.ifPresent(running -> running.configure(reloader.current().admin()));
+        admin.ifPresent(running -> running.configure(reloader.admin()));
     }
 
     /** Prepares all that can fail, and then switches. The stores come last, because only they cannot run side by side. */
@@ -208,7 +208,6 @@ public final class RunningProxy implements AutoCloseable {
             update.commit(next.drain().deadline());
         }
         throttle.setMaxPausePerMinute(next.gcPausePerMinute());
-        admin.ifPresent(running -> running.configure(next.admin()));
     }
 
     /** Returns the running or new features of each cluster, in the order of the configuration. */

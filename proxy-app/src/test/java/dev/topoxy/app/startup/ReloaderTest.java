@@ -2,6 +2,12 @@ package dev.topoxy.app.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.config.AdminAccess;
+import dev.topoxy.app.config.AdminAccess.Token;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.testkit.SelfSigned;
@@ -16,8 +22,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class ReloaderTest {
+
+    private static final String LOGINS = """
+        admin:
+          token: first-token-0123456789
+          tokens: [{name: team, token: second-token-0123456789, role: view}]
+          sso:
+            trusted: 127.0.0.1
+            password: sso-password-0123456789
+            roles: [{groups: a, role: view}, {groups: b, role: view}]
+        """;
 
     @TempDir
     private static Path directory;
@@ -115,6 +132,47 @@ class ReloaderTest {
 
         assertThat(applied).hasSize(1);
         assertThat(reloader.problem().orElseThrow()).contains("removes ssl.client.auth of cluster 'main'.");
+    }
+
+    @Test
+    void an_invalid_file_revokes_what_it_has_removed_and_grants_nothing() throws Exception {
+        write(LOGINS + complete);
+        AdminAccess all = reloader.admin().access();
+        String invalid = LOGINS + complete + "typo: 1";
+
+        assertThat(logOf(invalid.replace("first-token-0123456789", "''").replace("groups: b", "groups: c")))
+                .contains("Revoked the token 'admin', roles of single sign-on, which the file has removed or changed");
+        AdminAccess remaining = reloader.admin().access();
+        assertThat(remaining.tokens()).map(Token::name).containsExactly("team");
+        assertThat(remaining.sso().orElseThrow().rules())
+                .flatMap(AdminAccess.Rule::groups)
+                .containsExactly("a");
+
+        assertThat(logOf("admin: {")).contains("The previous tokens and roles of the admin port still apply");
+        assertThat(reloader.admin().access()).isEqualTo(remaining);
+
+        write(invalid.replace("password: sso", "password: new"));
+        assertThat(reloader.admin().access().sso()).isEmpty();
+
+        write(invalid);
+        assertThat(reloader.admin().access()).isEqualTo(all);
+    }
+
+    /** Writes the file, and returns what this has logged. */
+    private String logOf(String yaml) throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(Topoxy.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            write(yaml);
+            return log.list.stream()
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .toList()
+                    .toString();
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     @Test

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunningProxyTest {
 
@@ -95,6 +97,34 @@ class RunningProxyTest {
 
                 assertThat(liveness(admin, "first-token-0123456789")).isEqualTo(401);
                 assertThat(liveness(admin, "second-token-0123456789")).isEqualTo(200);
+            }
+        }
+    }
+
+    /** The file is invalid, waits for SIGHUP, or names a port that is in use. */
+    @ParameterizedTest
+    @CsvSource({"name: a, nmae: a", "name: a, name: b", "127.0.0.1:\\d+(?=.. brokers), 127.0.0.1:BUSY"})
+    void a_removed_token_is_revoked_although_the_file_is_not_applied(String before, String after, @TempDir Path home)
+            throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket busy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            int admin = FreePorts.one();
+            String config = "admin: {listen: '127.0.0.1:" + admin + "', open: nothing, token: first-token-0123456789,"
+                    + " tokens: [{name: team, token: second-token-0123456789, role: view}]}\nclusters:\n"
+                    + cluster("a", "127.0.0.1:" + broker.getLocalPort());
+            Path path = Files.writeString(home.resolve("topoxy.yaml"), config);
+            ConfigLoader loader = new ConfigLoader(home, Map.of());
+            Optional<ConfigFile> file = Optional.of(new ConfigFile(path, loader));
+            try (RunningProxy proxy = RunningProxy.start(loader.fromFile(path))) {
+                String changed = config.replaceFirst(before, after.replace("BUSY", "" + busy.getLocalPort()));
+                Files.writeString(path, changed.replace("second", "third"));
+                // A change is only read when a second check finds the same file.
+                proxy.update(file, Request.NONE);
+                proxy.update(file, Request.NONE);
+
+                assertThat(liveness(admin, "first-token-0123456789")).isEqualTo(200);
+                assertThat(liveness(admin, "second-token-0123456789")).isEqualTo(401);
+                assertThat(liveness(admin, "third-token-0123456789")).isEqualTo(401);
             }
         }
     }
