@@ -119,7 +119,7 @@ class DocumentsTest {
                 .results()
                 .forEach(result -> environment.put(
                         result.group(1),
-                        result.group(1).endsWith("SERVERS") ? "broker1:9092" : "some-secret-of-enough-characters"));
+                        result.group(1).endsWith("SERVERS") ? "broker1:9092" : "some-secret-for-" + result.group(1)));
         environment.put("KEYSTORE_PASSWORD", SelfSigned.PASSWORD);
         Files.createDirectory(directory.resolve("plugins"));
         for (MatchResult named : ETC.matcher(yaml).results().toList()) {
@@ -143,6 +143,9 @@ class DocumentsTest {
         assertThat(topoxy.run("check", "--config", file.toString()))
                 .as(output.toString())
                 .isZero();
+        assertThat(output.toString())
+                .as("Warnings about unsafe logins")
+                .doesNotContain("whoever reaches", "can act as any user", "give the store its own user");
     }
 
     /** The tests of the chart check that {@code default.yaml} is what the chart installs. */

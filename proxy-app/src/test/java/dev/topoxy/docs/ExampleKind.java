@@ -30,6 +30,9 @@ public enum ExampleKind {
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
+    /** Run by SingleSignOnIT. */
+    SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
+
     // FrameworksIT
     PUBLISHING("sh", "topoxy publish-topology .*"),
     SPRING_BOOT("properties|java", "spring\\.kafka\\..*", ".*@SpringBootTest.*"),

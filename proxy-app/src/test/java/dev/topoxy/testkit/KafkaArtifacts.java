@@ -54,6 +54,11 @@ public final class KafkaArtifacts {
         return resolve("aws-pom.xml", "", "aws-login");
     }
 
+    /** Returns the path of Keycloak's distribution, a {@code tar.gz} file. */
+    public static String keycloakArchive() {
+        return resolve("keycloak-pom.xml", "", "keycloak");
+    }
+
     private static synchronized String resolve(String pom, String version, String prefix) {
         Path remembered = Workspace.target("kafka").resolve(prefix + version + ".classpath");
         try {

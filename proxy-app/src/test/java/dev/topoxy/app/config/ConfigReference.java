@@ -46,6 +46,7 @@ final class ConfigReference {
         |---|---|
         | `TOPOXY_LOG_LEVEL` | `ERROR`, `WARN`, `INFO` (default), `DEBUG` or `TRACE` |
         | `TOPOXY_LOG_FORMAT` | `text` (default) or `json`, see [Logs](operations.md#logs) |
+        | `TOPOXY_STARTUP_WARNINGS` | lines to log as warnings at each start; the Helm chart sets it |
         | `TOPOXY_JVM_OPTS` | additional [Java options](operations.md#java-options) for `bin/topoxy`; in the container image, set `JDK_JAVA_OPTIONS` |
         """;
 
