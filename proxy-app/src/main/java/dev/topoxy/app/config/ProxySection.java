@@ -142,6 +142,9 @@ final class ProxySection {
     /** Contains the default of {@code mode}. The start script sets it for {@code --profile sidecar}. */
     private static final String MODE_VARIABLE = "TOPOXY_MODE";
 
+    /** Contains one warning per line, from a tool that sees more of the installation than the process, such as Helm. */
+    private static final String WARNINGS_VARIABLE = "TOPOXY_STARTUP_WARNINGS";
+
     static final ConfigKey<Mode> MODE = ConfigKey.of(
             "mode",
             Types.oneOf(Mode.class),
@@ -169,7 +172,7 @@ final class ProxySection {
     /**
      * Reads the whole configuration.
      *
-     * @param environment provides the defaults of {@code mode} and {@code admin.listen}
+     * @param environment provides the defaults of {@code mode} and {@code admin.listen}, and further warnings
      * @param errors the errors and warnings of the reader
      * @throws InvalidConfigException with all errors, including those that were already found
      */
@@ -195,13 +198,19 @@ final class ProxySection {
         }
         if (mode == Mode.VIEWER && served == ServedApplications.OWN) {
             adminSection.error(
-                    AdminSection.APPLICATIONS, "'own' leaves nothing to show, because a viewer has no clients: set all");
+                    AdminSection.APPLICATIONS,
+                    "'own' leaves nothing to show, because a viewer has no clients: set all");
         }
         if (mode == Mode.SIDECAR) {
             AdminSection.checkSidecar(adminSection, admin, configs);
         }
         checkConflicts(clusters, admin);
-        errors.throwIfAny();
+        environment
+                .getOrDefault(WARNINGS_VARIABLE, "")
+                .lines()
+                .filter(line -> !line.isBlank())
+                .forEach(line -> errors.warn(Origin.of(WARNINGS_VARIABLE), "", line.strip()));
+        errors.throwIfAny(root.isMap() ? Optional.of(admin.access()) : Optional.empty());
         return new ProxyConfig(
                 mode,
                 configs,
@@ -256,9 +265,13 @@ final class ProxySection {
                     .filter(cluster -> !cluster.has(ClusterSection.NAME))
                     .forEach(cluster -> cluster.error("name is missing: it is required if there are several clusters"));
         }
-        return clusters.stream()
+        List<Cluster> read = clusters.stream()
                 .map(cluster -> ClusterSection.read(cluster, mode))
                 .toList();
+        if (mode != Mode.VIEWER) {
+            read.forEach(cluster -> cluster.config().ifPresent(config -> SharedLogin.check(cluster.reader(), config)));
+        }
+        return read;
     }
 
     /** Finds settings that are valid individually but conflict with each other. */

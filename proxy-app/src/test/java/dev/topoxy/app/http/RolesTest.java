@@ -17,9 +17,11 @@ import dev.topoxy.app.config.AdminConfig.Open;
 import dev.topoxy.app.config.Role;
 import dev.topoxy.core.handshake.ProxyProtocolPolicy.Subnet;
 import dev.topoxy.core.tls.Secret;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,9 +30,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -49,14 +53,23 @@ class RolesTest extends AbstractAdminServerTest {
         return "Authorization: Bearer " + TOKEN + token.name();
     }
 
+    private static String basic(String credentials) {
+        return "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static AdminAccess sso(String trusted) {
+        return sso(trusted, Optional.empty());
+    }
+
+    private static AdminAccess sso(String trusted, Optional<Secret> password) {
         List<Rule> rules = List.of(
                 new Rule(List.of("a*"), List.of(), Grant.forAll(Role.VIEW)),
                 new Rule(List.of(), List.of("orders", "büro"), BUILD.grant()));
         return new AdminAccess(
                 List.of(VIEWER),
                 Optional.of(new SingleSignOn(
-                        List.of(Subnet.parse(trusted)), "X-Forwarded-User", "X-Forwarded-Groups", rules)),
+                        List.of(Subnet.parse(trusted)), password, "X-Forwarded-User", "X-Forwarded-Groups", rules)),
                 Publish.AUTHORIZED);
     }
 
@@ -132,6 +145,42 @@ class RolesTest extends AbstractAdminServerTest {
         assertThat(request("GET /echo/x", ANN, "X-Forwarded-For: 127.0.0.2"))
                 .startsWith("HTTP/1.1 401")
                 .contains("admin.sso.trusted");
+    }
+
+    @Test
+    void with_a_password_a_trusted_address_alone_cannot_name_a_user() throws Exception {
+        Optional<Secret> password = Optional.of(Secret.of(TOKEN));
+        start(sso("127.0.0.1", password));
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(200);
+        assertThat(status("GET /echo/x", ANN, basic("urn:user:ann:" + TOKEN))).isEqualTo(200);
+
+        assertThat(request("GET /echo/x", ANN)).startsWith("HTTP/1.1 401").contains("admin.sso.password");
+        for (String wrong : List.of(
+                basic("ann:"),
+                basic(TOKEN),
+                basic("ann:x" + TOKEN),
+                basic("ann:" + TOKEN + "x"),
+                "Authorization: Basic %",
+                "Authorization: Bearer " + TOKEN)) {
+            assertThat(status("GET /echo/x", ANN, wrong)).as(wrong).isEqualTo(401);
+        }
+
+        change(sso("127.0.0.2", password));
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(401);
+    }
+
+    @Test
+    void a_password_follows_its_file_and_an_empty_file_lets_nobody_in(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), TOKEN + "\n");
+        AdminAccess access = sso("127.0.0.1", Optional.of(Secret.fromFile(file)));
+        start(access);
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(200);
+
+        Files.writeString(file, "");
+        change(access);
+        assertThat(status("GET /echo/x", ANN, basic("ann:" + TOKEN))).isEqualTo(401);
+        assertThat(status("GET /echo/x", ANN, basic("ann:"))).isEqualTo(401);
+        assertThat(status("GET /echo/x", ANN)).isEqualTo(401);
     }
 
     @Test
@@ -284,24 +333,55 @@ class RolesTest extends AbstractAdminServerTest {
     }
 
     @Test
-    void changes_are_logged_with_their_caller_and_without_its_token() throws Exception {
+    void changes_are_logged_with_their_caller_and_without_its_token() throws Throwable {
         Token auditor = token("auditor", BUILD.grant());
         start(AdminAccess.of(auditor));
+        List<String> log = auditLog(() -> {
+            request("GET /echo/x", bearer(auditor));
+            raw(head("POST /upload/orders-%0A", bearer(auditor), "Content-Length: 2", "Connection: close") + "{}");
+            request("PUT /level", bearer(auditor));
+        });
+
+        assertThat(log)
+                .containsExactly(
+                        "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n' with '{}'",
+                        "Refused a change by token 'auditor' from 127.0.0.1: 'PUT /level'");
+    }
+
+    @Test
+    void failed_logins_are_logged_once_for_each_address_and_without_their_secrets() throws Throwable {
+        Authenticator authenticator = new Authenticator(sso("192.0.2.0/24", Optional.of(Secret.of(TOKEN))));
+        List<String> log = auditLog(() -> {
+            for (int i = 0; i < 100; i++) {
+                authenticator.identify(credentials("192.0.2.1", "Accept: */*"));
+                authenticator.identify(credentials("192.0.2.2", bearer(VIEWER)));
+                authenticator.identify(credentials("192.0.2.3", bearer(VIEWER) + i));
+                authenticator.identify(credentials("192.0.2.4", ANN));
+            }
+        });
+
+        assertThat(log)
+                .containsExactly(
+                        "Refused a login from 192.0.2.3: the token is invalid",
+                        "Refused a login from 192.0.2.4: it names a user, but does not match admin.sso.trusted or"
+                                + " admin.sso.password");
+    }
+
+    /** Tests share the loopback address, and with it the limit of the log. */
+    private static RequestCredentials credentials(String address, String header) throws IOException {
+        String[] parts = header.split(": ", 2);
+        return new RequestCredentials(InetAddress.getByName(address), new DefaultHttpHeaders().add(parts[0], parts[1]));
+    }
+
+    private static List<String> auditLog(Executable requests) throws Throwable {
         Logger logger = (Logger) LoggerFactory.getLogger(AuditLog.NAME);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.setLevel(Level.INFO);
         logger.addAppender(log);
         try {
-            request("GET /echo/x", bearer(auditor));
-            raw(head("POST /upload/orders-%0A", bearer(auditor), "Content-Length: 2", "Connection: close") + "{}");
-            request("PUT /level", bearer(auditor));
-
-            assertThat(log.list)
-                    .map(ILoggingEvent::getFormattedMessage)
-                    .containsExactly(
-                            "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n' with '{}'",
-                            "Refused a change by token 'auditor' from 127.0.0.1: 'PUT /level'");
+            requests.execute();
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
