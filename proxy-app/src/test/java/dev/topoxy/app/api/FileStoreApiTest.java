@@ -47,8 +47,12 @@ class FileStoreApiTest extends AbstractApiTest {
         }
     }
 
+    private static List<Path> documents(Path release) throws IOException {
+        return list(release.resolve("file")).stream().filter(Files::isRegularFile).toList();
+    }
+
     private void copy(Path release) throws IOException {
-        for (Path file : list(release.resolve("file"))) {
+        for (Path file : documents(release)) {
             Files.copy(file, directory.resolve(file.getFileName()));
         }
     }
@@ -65,13 +69,18 @@ class FileStoreApiTest extends AbstractApiTest {
         copy(release);
         serveDirectory();
 
-        assertThat(files.groups()).isNotEmpty().hasSameSizeAs(list(release.resolve("file")));
+        assertThat(files.groups()).isNotEmpty().hasSameSizeAs(documents(release));
         for (String group : files.groups()) {
             Path expected = release.resolve("expected");
             JsonNode history = MAPPER.readTree(Files.readString(expected.resolve(group + ".history.json")));
             assertThat(json(groupPath(group) + "/history").get("versions")).isEqualTo(history.get("versions"));
-            assertThat(get(groupPath(group) + "/topology.txt").body())
-                    .isEqualTo(Files.readString(expected.resolve(group + ".topology.txt")));
+            if (history.at("/versions/0/origin").asText().equals("observed")) {
+                assertThat(json(groupPath(group)).path("partialTopology").toString())
+                        .contains(group + ".in", group + ".out");
+            } else {
+                assertThat(get(groupPath(group) + "/topology.txt").body())
+                        .isEqualTo(Files.readString(expected.resolve(group + ".topology.txt")));
+            }
             assertThat(files.document(group).orElseThrow().versions())
                     .extracting(DescriptionVersion::description)
                     .doesNotHaveDuplicates();
