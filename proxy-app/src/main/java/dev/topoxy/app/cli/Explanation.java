@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class Explanation {
     private static final int MAX_PARTITIONS = 5;
     private static final String INDENT = "  ";
     private static final String EVENT_INDENT = " ".repeat("  00:00:00  ".length());
+    private static final Pattern PROMPT = Pattern.compile("^([\\s\\p{Z}]*)\\$");
     private static final DateTimeFormatter DAY = formatter("uuuu-MM-dd");
     private static final DateTimeFormatter CLOCK = formatter("HH:mm:ss");
 
@@ -187,7 +189,9 @@ final class Explanation {
 
     private void paragraph(String indent, String text) {
         if (!text.isEmpty()) {
-            lines.addAll(Terminal.wrapped(indent, text, WIDTH));
+            // Only commands may start with a prompt, and a text may come from a store that others can write to.
+            Terminal.wrapped(indent, text, WIDTH)
+                    .forEach(line -> lines.add(PROMPT.matcher(line).replaceFirst("$1\\\\\\$")));
         }
     }
 }

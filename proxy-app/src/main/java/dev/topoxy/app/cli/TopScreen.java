@@ -171,12 +171,18 @@ final class TopScreen {
         return fitted(lines, width);
     }
 
-    /** Returns an indented shell command. If it is too long for a line, each option continues it on the next. */
+    /**
+     * Returns an indented shell command. If it is too long for a line, each option continues it on the next. A command
+     * is never cut off, because without a closing quote the shell would run the names in it.
+     */
     private static List<String> continued(String command, int width) {
         String indented = "  " + command;
-        return (indented.length() <= width ? indented : indented.replace(" --", " \\\n    --"))
+        List<String> lines = (indented.length() <= width ? indented : indented.replace(" --", " \\\n    --"))
                 .lines()
                 .toList();
+        return lines.stream().allMatch(line -> line.length() <= width)
+                ? lines
+                : List.of("  topoxy explain shows the command.");
     }
 
     private static List<String> fitted(List<String> lines, int width) {

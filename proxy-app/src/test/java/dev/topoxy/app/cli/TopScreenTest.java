@@ -118,4 +118,17 @@ class TopScreenTest {
                         "",
                         "  Effect: Stopped");
     }
+
+    @Test
+    void a_command_that_does_not_fit_is_not_cut_off() throws Exception {
+        ApplicationDetails shop = json(ApplicationDetails.class, """
+            {'application':'shop','status':'critical','members':[],'rebalances':[],
+             'problems':[{'severity':'critical','title':'Denied','text':'Allow it.',
+                          'command':'kafka-acls.sh --allow-principal User:%s --group shop'}]}
+            """.formatted("x".repeat(50)));
+
+        assertThat(TopScreen.details(shop, 50))
+                .contains("  topoxy explain shows the command.")
+                .noneMatch(line -> line.contains("kafka-acls.sh"));
+    }
 }

@@ -4,8 +4,6 @@ import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.RejectedClient;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,44 +69,27 @@ public record ErrorText(String application, Failure failure) {
                 if (failure.operation() == Operation.CREATE) {
                     yield allowingInternalTopics(problem, user, application);
                 }
-                yield failure.topic().isEmpty()
-                        ? problem
-                        : allowing(problem, user, right(), "--topic", failure.topic());
+                yield problem.withCommand(ShellCommand.ALLOW_TOPIC, principal(user), right(), failure.topic());
             }
-            case "GROUP_AUTHORIZATION_FAILED" -> allowing(problem, user, "Read", "--group", application);
+            case "GROUP_AUTHORIZATION_FAILED" ->
+                problem.withCommand(ShellCommand.ALLOW_GROUP, principal(user), application);
             case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" ->
-                allowing(
-                        problem,
-                        user,
-                        "Write",
-                        "--transactional-id",
-                        application + "-",
-                        "--resource-pattern-type",
-                        "prefixed");
+                problem.withCommand(ShellCommand.ALLOW_TRANSACTIONS, principal(user), application + "-");
             default ->
                 problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
                                 && problem.topic().isPresent()
-                        ? problem.withCommand(
-                                "kafka-topics.sh",
-                                "--bootstrap-server",
-                                ShellCommand.BROKERS,
-                                "--describe",
-                                "--topic",
-                                failure.topic())
+                        ? problem.withCommand(ShellCommand.DESCRIBE_TOPIC, failure.topic())
                         : problem;
         };
     }
 
     /** Returns a problem with the command that lets a user create the internal topics of an application. */
     static Problem allowingInternalTopics(Problem problem, String user, String application) {
-        return allowing(problem, user, "Create", "--topic", application + "-", "--resource-pattern-type", "prefixed");
+        return problem.withCommand(ShellCommand.ALLOW_INTERNAL_TOPICS, principal(user), application + "-");
     }
 
-    private static Problem allowing(Problem problem, String user, String right, String... resource) {
-        List<String> words = new ArrayList<>(List.of("kafka-acls.sh", "--bootstrap-server", ShellCommand.BROKERS));
-        words.addAll(List.of("--add", "--allow-principal", "User:" + user, "--operation", right));
-        words.addAll(List.of(resource));
-        return problem.withCommand(words.toArray(String[]::new));
+    private static String principal(String user) {
+        return "User:" + user;
     }
 
     private String filled(String template) {

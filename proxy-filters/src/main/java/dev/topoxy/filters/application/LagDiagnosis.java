@@ -148,15 +148,7 @@ final class LagDiagnosis {
                                 application.time().minus(open.age())),
                         first,
                         open.offset())
-                .withCommand(
-                        "kafka-transactions.sh",
-                        "--bootstrap-server",
-                        ShellCommand.BROKERS,
-                        "describe-producers",
-                        "--topic",
-                        topic,
-                        "--partition",
-                        Integer.toString(first.partition()));
+                .withCommand(ShellCommand.DESCRIBE_PRODUCERS, topic, first.partition());
         problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
     }
 

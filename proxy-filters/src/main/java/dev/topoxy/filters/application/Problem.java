@@ -210,10 +210,9 @@ public record Problem(
         return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
     }
 
-    /** Returns this problem with a command. Its words are quoted for a POSIX shell, so they may come from clients. */
-    Problem withCommand(String... words) {
-        return new Problem(
-                kind, subject, title, text, since, location, Optional.of(ShellCommand.of(words)), affects, mentions);
+    /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
+    Problem withCommand(ShellCommand form, Object... values) {
+        return new Problem(kind, subject, title, text, since, location, form.with(values), affects, mentions);
     }
 
     Problem startingAt(Instant start) {

@@ -107,21 +107,6 @@ record Standstill(List<PartitionOffsets> partitions, Instant since, long suspect
                 .inPartition(OptionalInt.of(first.partition()))
                 .atOffset(offset)
                 .inTask(application.taskOf(first.topic(), first.partition()))
-                .withCommand(
-                        "kafka-console-consumer.sh",
-                        "--bootstrap-server",
-                        ShellCommand.BROKERS,
-                        "--topic",
-                        first.topic(),
-                        "--partition",
-                        Integer.toString(first.partition()),
-                        "--offset",
-                        Long.toString(offset),
-                        "--max-messages",
-                        Long.toString(suspects),
-                        "--property",
-                        "print.offset=true",
-                        "--property",
-                        "print.key=true");
+                .withCommand(ShellCommand.SHOW_RECORDS, first.topic(), first.partition(), offset, suspects);
     }
 }

@@ -68,6 +68,7 @@ public record TimelineEvent(
      * An event in words, which contain names that clients chose.
      *
      * @param effect whether it is a problem that follows from another one
+     * @param command a {@link ShellCommand}; any other text is dropped, because others can write to a store
      */
     public record Account(
             Severity severity,
@@ -76,6 +77,10 @@ public record TimelineEvent(
             String text,
             Optional<String> command,
             List<Mention> mentions) {
+
+        public Account {
+            command = command.flatMap(ShellCommand::rebuild);
+        }
 
         static Account of(Severity severity, String title, String text) {
             return new Account(severity, false, title, text, Optional.empty(), List.of());

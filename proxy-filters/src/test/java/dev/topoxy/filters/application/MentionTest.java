@@ -18,7 +18,7 @@ class MentionTest {
                         "`" + id + "` blocks a transaction.",
                         Instant.EPOCH)
                 .mentioning(id, owner)
-                .withCommand("kafka-transactions.sh", "--transactional-id", id)
+                .withCommand(ShellCommand.ALLOW_TRANSACTIONS, "User:shop", id)
                 .affecting(List.of("bills", "orders"));
     }
 

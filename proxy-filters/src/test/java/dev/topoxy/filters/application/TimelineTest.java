@@ -147,7 +147,7 @@ class TimelineTest {
     @Test
     void names_of_other_applications_are_hidden_from_those_who_may_not_see_them() {
         Problem blocked = Problem.of(Kind.OPEN_TRANSACTION, "", "Blocked by zebra-1", "Abort zebra-1.", START)
-                .withCommand("kafka-transactions.sh", "zebra-1")
+                .withCommand(ShellCommand.ALLOW_TRANSACTIONS, "User:shop", "zebra-1")
                 .mentioning("zebra-1", Optional.of("zebra"));
         add(TimelineEvents.of(blocked, false, at(5)));
 
