@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two sidecars and a viewer with a {@code kafka} store. */
+/** Sidecars and a viewer with a {@code kafka} store. */
 @Tag("long")
 class SidecarsIT {
 
@@ -57,10 +57,15 @@ class SidecarsIT {
     private final List<RawMember> running = new ArrayList<>();
 
     private ProxyProcess start(String mode, int admin, String listen, String awaited) throws IOException {
+        return start(mode, "all", admin, listen, awaited);
+    }
+
+    private ProxyProcess start(String mode, String applications, int admin, String listen, String awaited)
+            throws IOException {
         Path config = Files.writeString(
                 directory.resolve(admin + ".yaml"), """
                     mode: %s
-                    admin: {listen: 127.0.0.1:%d}
+                    admin: {listen: 127.0.0.1:%d, applications: %s}
                     clusters:
                       - bootstrap.servers: %s
                         listen: %s
@@ -68,7 +73,7 @@ class SidecarsIT {
                           group.streams.topology.description.class: kafka
                           plugin.config: {topic: sidecars-topologies, fleet.topic: %s}
                         telemetry: {interval.ms: 2000}
-                    """.formatted(mode, admin, cluster.bootstrap(), listen, FLEET));
+                    """.formatted(mode, admin, applications, cluster.bootstrap(), listen, FLEET));
         return ProxyProcess.withConfig(config, awaited, directory.resolve(admin + ".log"));
     }
 
@@ -148,6 +153,7 @@ class SidecarsIT {
             assertThat(partial.path("total").asInt()).isEqualTo(1);
             await("all on demand", () -> assertComplete(firstAdmin));
             assertThat(members(firstAdmin, BILLING)).containsOnly("three");
+            assertThatASidecarCanServeOnlyItsOwnApplication();
 
             running.subList(1, 3).clear();
             second.kill9();
@@ -155,6 +161,27 @@ class SidecarsIT {
             assertThat(new ShownApplication(viewerAdmin, BILLING).details().path("rebalances"))
                     .isNotEmpty();
             await("crashed application", () -> assertComplete(viewerAdmin));
+        }
+    }
+
+    private void assertThatASidecarCanServeOnlyItsOwnApplication() throws Exception {
+        int admin = FreePorts.one();
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        try (ProxyProcess sidecar = start("sidecar", "own", admin, listen, listen);
+                RawClient client = RawClient.connect(sidecar.bootstrap())) {
+            join(client, SHOP, "four");
+            var billing = new ShownApplication(admin, BILLING);
+            await("only its own", () -> {
+                assertThat(RawMember.of(client, BILLING, "intruder").heartbeat().errorCode())
+                        .isNotZero();
+                assertThat(members(admin, SHOP)).contains("one", "two", "four");
+                assertThat(billing.list().path("complete").asBoolean()).isTrue();
+            });
+
+            assertThat(billing.list().findValuesAsText("application")).containsExactly(SHOP);
+            assertThat(billing.details().path("status").asInt()).isEqualTo(404);
+            assertThat(billing.exported()).contains(SHOP).doesNotContain(BILLING);
+            running.remove(running.size() - 1);
         }
     }
 }

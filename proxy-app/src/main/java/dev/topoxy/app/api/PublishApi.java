@@ -32,6 +32,10 @@ record PublishApi(Clusters clusters) {
             throw HttpException.badRequest(
                     "The group must be an application.id of 1 to " + MAX_GROUP_CHARS + " characters.");
         }
+        if (!cluster.shows(group)) {
+            throw HttpException.notFound("This application does not connect through this proxy, which has"
+                    + " admin.applications: own. Publish to a viewer or gateway.");
+        }
         if (!cluster.canPublish()) {
             throw new HttpException(
                     409,

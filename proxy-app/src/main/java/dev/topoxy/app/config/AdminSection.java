@@ -4,6 +4,7 @@ import dev.topoxy.app.config.ValueType.Single;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
+import dev.topoxy.filters.fleet.Mode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -100,9 +101,15 @@ final class AdminSection {
         }
     }
 
-    /** Warns if other machines can ask a sidecar about the applications of other teams. */
-    static void checkSidecar(SectionReader admin, AdminConfig config, List<ClusterConfig> clusters) {
-        if (admin.getOrDefault(APPLICATIONS) == ServedApplications.ALL
+    /** Checks {@code admin.applications} against the mode and the clusters. */
+    static void checkApplications(SectionReader admin, AdminConfig config, Mode mode, List<ClusterConfig> clusters) {
+        if (admin.getOrDefault(APPLICATIONS) == ServedApplications.OWN) {
+            if (mode == Mode.VIEWER) {
+                admin.error(APPLICATIONS, "'own' leaves nothing to show, because a viewer has no clients: set all");
+            } else if (clusters.stream().anyMatch(ClusterConfig::discover)) {
+                admin.error(APPLICATIONS, "'own' hides all that discover finds: set all, or remove discover");
+            }
+        } else if (mode == Mode.SIDECAR
                 && clusters.stream().anyMatch(ClusterConfig::hasSharedStore)
                 && config.listen().filter(address -> !isLoopback(address.host())).isPresent()) {
             admin.warn(

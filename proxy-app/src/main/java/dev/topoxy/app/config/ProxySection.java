@@ -193,13 +193,7 @@ final class ProxySection {
         if (mode == Mode.VIEWER && admin.listen().isEmpty()) {
             root.error(MODE, "viewer requires the admin port, which is all that it serves: set admin.listen");
         }
-        if (mode == Mode.VIEWER && served == ServedApplications.OWN) {
-            adminSection.error(
-                    AdminSection.APPLICATIONS, "'own' leaves nothing to show, because a viewer has no clients: set all");
-        }
-        if (mode == Mode.SIDECAR) {
-            AdminSection.checkSidecar(adminSection, admin, configs);
-        }
+        AdminSection.checkApplications(adminSection, admin, mode, configs);
         checkConflicts(clusters, admin);
         errors.throwIfAny();
         return new ProxyConfig(

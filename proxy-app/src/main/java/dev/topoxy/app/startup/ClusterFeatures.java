@@ -3,6 +3,7 @@ package dev.topoxy.app.startup;
 import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
@@ -88,6 +89,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Discovery> discovery = Optional.empty();
     private Optional<Applications> applications = Optional.empty();
+    private Optional<Applications> served = Optional.empty();
 
     private volatile Feature features = Feature.NONE;
     private volatile List<MetricSource> metrics = List.of();
@@ -95,18 +97,19 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /**
      * Creates features that do nothing until the {@link #store} has been started and {@link #configure} has been called.
      *
+     * @param proxy the configuration at startup
      * @param counting whether to count the events of connections
      */
-    ClusterFeatures(ClusterConfig config, Mode mode, Heap heap, boolean counting, TopologySummaryCache summaries) {
+    ClusterFeatures(ClusterConfig config, ProxyConfig proxy, Heap heap, boolean counting, TopologySummaryCache summaries) {
         this.config = config;
-        this.mode = mode;
+        this.mode = proxy.mode();
         this.heap = heap;
         this.summaries = summaries;
         name = config.name();
         relayMetrics = counting ? Optional.of(new RelayMetrics(name)) : Optional.empty();
         topologyMetrics = new TopologyMetrics(name);
         telemetryMetrics = new TelemetryMetrics(name);
-        model = new ClusterModel(name, mode, heap, fleetInterval());
+        model = new ClusterModel(name, mode, proxy.served(), heap, fleetInterval());
         deployments = new RollingDeployments(
                 TopologyChangeSettings.OFF, heap.groups(), System::nanoTime, InstantSource.system());
         store = new ReloadableService(name, topologyMetrics, heap.store(), heap.groups());
@@ -164,6 +167,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         applications = descriptions.isEmpty() && telemetry.isEmpty() && discovery.isEmpty()
                 ? Optional.empty()
                 : Optional.of(newApplications());
+        served = applications.map(model::served);
         model.storeTimelinesIn(descriptions.flatMap(any -> store.history()));
 
         metrics = Stream.<Optional<? extends MetricSource>>of(
@@ -171,7 +175,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         descriptions.map(any -> topologyMetrics),
                         descriptions.map(any -> new DeploymentMetrics(name, deployments)),
                         telemetry.map(any -> telemetryMetrics),
-                        applications.map(GroupCatalogMetrics::new))
+                        served.map(GroupCatalogMetrics::new))
                 .<MetricSource>flatMap(Optional::stream)
                 .toList();
     }
@@ -266,6 +270,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     Optional<Applications> applications() {
         return applications;
+    }
+
+    /** Returns the applications that the admin port may show. */
+    Optional<Applications> served() {
+        return served;
     }
 
     /** Replaces the condition of the store in the health checks. */

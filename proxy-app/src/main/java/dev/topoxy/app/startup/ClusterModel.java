@@ -1,6 +1,7 @@
 package dev.topoxy.app.startup;
 
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.ServedApplications;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.filters.application.Applications;
 import dev.topoxy.filters.application.ClusterOffsets;
@@ -29,6 +30,7 @@ import java.util.Optional;
 final class ClusterModel implements AutoCloseable {
 
     private final Mode mode;
+    private final ServedApplications served;
     private final Heap heap;
     private final GroupRegistry groups;
     private final Traffic traffic;
@@ -40,14 +42,18 @@ final class ClusterModel implements AutoCloseable {
     /** Outlasts a time without any feature, because the first one has subscribed to the groups for good. */
     private Optional<Applications> applications = Optional.empty();
 
-    ClusterModel(String name, Mode mode, Heap heap, Duration fleetInterval) {
+    ClusterModel(String name, Mode mode, ServedApplications served, Heap heap, Duration fleetInterval) {
         this.mode = mode;
+        this.served = served;
         this.heap = heap;
         groups = new GroupRegistry(heap.groups(), System::nanoTime);
         traffic = new Traffic(heap.groups(), System::nanoTime, InstantSource.system());
         groups.subscribe(traffic::record);
         offsets = new OffsetFeature(name, groups, traffic, heap.groups(), System::nanoTime, InstantSource.system());
         fleet = new Fleet(groups, fleetInterval, heap.groups(), System::nanoTime);
+        if (served == ServedApplications.OWN) {
+            fleet.showOwnGroupsOnly();
+        }
         topologies = new TopologyWatcher(
                 fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), heap.groups(), InstantSource.system());
         groups.subscribe(topologies::record);
@@ -106,6 +112,16 @@ final class ClusterModel implements AutoCloseable {
                         heap.telemetry(),
                         InstantSource.system())
                 .with(TrafficSource.sharing(traffic, fleet));
+    }
+
+    /** Returns the view of the applications from which the admin port takes all of its data. */
+    Applications served(Applications all) {
+        return served == ServedApplications.OWN ? all.restrictedTo(this::isOwn) : all;
+    }
+
+    /** Any client can name a group, but the brokers only accept a member or a commit from one that may read it. */
+    private boolean isOwn(String groupId) {
+        return groups.hasAcceptedMembers(groupId) || offsets.tracker().hasCommittedHere(groupId);
     }
 
     /** Sets where the timelines of the applications are stored, if anywhere. */

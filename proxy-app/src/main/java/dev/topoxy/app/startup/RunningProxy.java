@@ -218,7 +218,7 @@ public final class RunningProxy implements AutoCloseable {
             ClusterFeatures serving = features.stream()
                     .filter(running -> running.isFor(cluster))
                     .findFirst()
-                    .orElseGet(() -> new ClusterFeatures(cluster, started.mode(), heap, admin.isPresent(), summaries));
+                    .orElseGet(() -> new ClusterFeatures(cluster, started, heap, admin.isPresent(), summaries));
             clusters.put(serving, cluster);
         }
         return clusters;
@@ -258,7 +258,9 @@ public final class RunningProxy implements AutoCloseable {
         features.forEach(each -> each.addTo(health));
         applications =
                 features.stream().flatMap(each -> each.applications().stream()).toList();
-        admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), applications));
+        List<Applications> served =
+                features.stream().flatMap(each -> each.served().stream()).toList();
+        admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), served));
     }
 
     /**

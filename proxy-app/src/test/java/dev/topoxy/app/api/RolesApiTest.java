@@ -65,6 +65,7 @@ class RolesApiTest extends AbstractApiTest {
     private static final String CLUSTER = "/api/v1/clusters/main";
 
     private Admin admin;
+    private Applications cluster;
     private List<Route> routes;
 
     private record Reply(int status, String body) {}
@@ -93,7 +94,7 @@ class RolesApiTest extends AbstractApiTest {
         ReportedMetrics own = addTeam(OWN, OWN + "-in");
         ReportedMetrics foreign = addTeam(FOREIGN, OWN + "-out");
         Applications base = applications.orElseThrow();
-        Applications cluster = base.with(
+        cluster = base.with(
                 base.groups(),
                 Fleet.of(registry),
                 new TeamMetrics(Map.of(OWN + "-app", own, FOREIGN + "-app", foreign)));
@@ -207,15 +208,44 @@ class RolesApiTest extends AbstractApiTest {
                 assertThat(own.body).as(url).doesNotContain(FOREIGN);
                 assertThat(own.status / 100).as(url).isEqualTo(allowed ? expected / 100 : 4);
                 assertThat(own.status == 403).as(url).isEqualTo(!allowed);
-
-                Reply foreign = call(route.method(), urls(route, FOREIGN).get(i), body(route), token(role));
-                Reply absent = call(route.method(), urls(route, ABSENT).get(i), body(route), token(role));
-                assertThat(foreign.status).as(url).isEqualTo(absent.status);
-                assertThat(withoutTimes(foreign.body))
-                        .as(url)
-                        .isEqualTo(withoutTimes(absent.body).replace(ABSENT, FOREIGN));
+                assertForeignSeemsAbsent(route, i, token(role));
             }
         }
+    }
+
+    @Test
+    void a_port_that_serves_only_some_applications_reveals_no_others_to_an_administrator() throws Exception {
+        Applications served = cluster.restrictedTo(name -> name.startsWith(OWN));
+        server.orElseThrow().serve(admin.routes(new Clusters(List.of(served)), Set.of("main")));
+
+        for (Route route : routes) {
+            List<Integer> statuses = new ArrayList<>();
+            for (int i = 0; i < urls(route, OWN).size(); i++) {
+                String url = urls(route, OWN).get(i);
+                Reply own = call(route.method(), url, body(route), ADMINISTRATOR);
+                statuses.add(own.status);
+                assertThat(own.body).as(url).doesNotContain(FOREIGN);
+                // The metrics of the process differ from call to call.
+                if (route.access() != Access.METRICS) {
+                    assertForeignSeemsAbsent(route, i, ADMINISTRATOR);
+                }
+            }
+            assertThat(route.access() == Access.PAGE || statuses.contains(200))
+                    .as("%s", route.pattern())
+                    .isTrue();
+        }
+        assertThat(store.groups()).as("groups after publishing").doesNotContain(ABSENT + "-app");
+        assertThat(served.problemCounts()).isNotEmpty().isNotEqualTo(cluster.problemCounts());
+    }
+
+    private void assertForeignSeemsAbsent(Route route, int variant, String token) throws Exception {
+        String url = urls(route, FOREIGN).get(variant);
+        Reply foreign = call(route.method(), url, body(route), token);
+        Reply absent = call(route.method(), urls(route, ABSENT).get(variant), body(route), token);
+        assertThat(foreign.status).as(url).isEqualTo(absent.status);
+        assertThat(withoutTimes(foreign.body))
+                .as(url)
+                .isEqualTo(withoutTimes(absent.body).replace(ABSENT, FOREIGN));
     }
 
     @Test

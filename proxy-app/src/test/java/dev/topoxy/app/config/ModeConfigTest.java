@@ -67,9 +67,16 @@ class ModeConfigTest {
                         e -> assertThat(e.errors()).singleElement().asString().contains(error));
     }
 
-    @Test
-    void a_viewer_has_no_applications_of_its_own() {
-        assertThatThrownBy(() -> load("mode: viewer\nadmin: {applications: own}\n" + CLUSTER, Map.of()))
+    @ParameterizedTest
+    @CsvSource({"viewer, false", "sidecar, true"})
+    void own_applications_exclude_a_viewer_and_discovery(String mode, boolean discover) {
+        String text = """
+            mode: %s
+            admin: {applications: own}
+            clusters: [{bootstrap.servers: "b:9092", discover: %b}]
+            """.formatted(mode, discover);
+
+        assertThatThrownBy(() -> load(text, Map.of()))
                 .isInstanceOfSatisfying(
                         InvalidConfigException.class,
                         e -> assertThat(e.errors()).singleElement().asString().contains("admin.applications"));

@@ -16,9 +16,18 @@ import dev.topoxy.filters.testkit.StubBroker;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +43,7 @@ class ClusterFeaturesTest {
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster =
-                    new ClusterFeatures(on, config.mode(), Heap.of(256 << 20, config.mode()), false, summaries)) {
+                    new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
                 cluster.configure(on);
                 join(cluster.relaySettings(on).features());
                 Turnover before = turnover(cluster);
@@ -49,24 +58,72 @@ class ClusterFeaturesTest {
         }
     }
 
+    @Test
+    void only_a_member_or_a_commit_that_the_brokers_accept_makes_an_application_one_of_its_own() throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            ProxyConfig config = config(broker, true, "own");
+            ClusterConfig on = config.clusters().get(0);
+            var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
+            try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20), false, summaries)) {
+                cluster.configure(on);
+                Feature features = cluster.relaySettings(on).features();
+                join(features);
+                join(features, "denied", Errors.GROUP_AUTHORIZATION_FAILED);
+                join(features, "asked", Errors.MEMBER_ID_REQUIRED);
+                commit(features, "job", Errors.NONE);
+                commit(features, "denied-job", Errors.GROUP_AUTHORIZATION_FAILED);
+
+                assertThat(Stream.of("shop", "denied", "asked", "job", "denied-job")
+                                .filter(cluster.served().orElseThrow().groups()::shows))
+                        .containsExactly("shop", "job");
+            }
+        }
+    }
+
+    private static void commit(Feature features, String group, Errors error) {
+        new ScriptedConnection(StubBroker.kafka43(), features)
+                .relay(
+                        new OffsetCommitRequestData()
+                                .setGroupId(group)
+                                .setTopics(List.of(new OffsetCommitRequestTopic()
+                                        .setName("orders")
+                                        .setPartitions(List.of(new OffsetCommitRequestPartition())))),
+                        8)
+                .accept(new OffsetCommitResponseData()
+                        .setTopics(List.of(new OffsetCommitResponseTopic()
+                                .setName("orders")
+                                .setPartitions(
+                                        List.of(new OffsetCommitResponsePartition().setErrorCode(error.code()))))));
+    }
+
     private ProxyConfig config(ServerSocket broker, boolean telemetry) throws Exception {
+        return config(broker, telemetry, "all");
+    }
+
+    private ProxyConfig config(ServerSocket broker, boolean telemetry, String applications) throws Exception {
         return new ConfigLoader(home, Map.of()).fromText("test.yaml", """
+            admin: {applications: %s}
             clusters:
               - bootstrap.servers: 127.0.0.1:%d
                 topology.description: {group.streams.topology.description.class: none}
                 telemetry: {enabled: %b}
-            """.formatted(broker.getLocalPort(), telemetry));
+            """.formatted(applications, broker.getLocalPort(), telemetry));
     }
 
     private static void join(Feature features) {
+        join(features, "shop", Errors.NONE);
+    }
+
+    private static void join(Feature features, String group, Errors error) {
         new ScriptedConnection(StubBroker.kafka43(), features)
                 .relay(
                         new JoinGroupRequestData()
-                                .setGroupId("shop")
+                                .setGroupId(group)
                                 .setProtocolType("consumer")
                                 .setSessionTimeoutMs(1_800_000),
                         9)
                 .accept(new JoinGroupResponseData()
+                        .setErrorCode(error.code())
                         .setGenerationId(1)
                         .setProtocolName("stream")
                         .setMemberId("member"));

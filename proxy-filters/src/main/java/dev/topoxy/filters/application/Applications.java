@@ -425,6 +425,6 @@ public final class Applications {
 
     /** Returns the number of reported problems of each kind that occurs. */
     public Map<Kind, Integer> problemCounts() {
-        return problems.counts();
+        return problems.counts(groups::shows);
     }
 }

@@ -99,7 +99,7 @@ public final class GroupCatalog {
     }
 
     /** Returns false for the id of a group that this catalog hides. Whatever reads a source of groups must check it. */
-    boolean shows(String id) {
+    public boolean shows(String id) {
         return visible.isEmpty() || visible.get().test(id);
     }
 
@@ -227,11 +227,15 @@ public final class GroupCatalog {
      * Stores a description, and shows it when it matches what runs. Blocks.
      *
      * @param isRunning whether the publisher knows that this version is running
+     * @throws IllegalArgumentException if this catalog hides the group
      * @throws TopologyDescriptionTooLargeException if a push of the description would be too large
      * @throws NotAvailableException if the store fails
      */
     public Publication publish(
             String id, StreamsGroupTopologyDescription description, String publisher, boolean isRunning) {
+        if (!shows(id)) {
+            throw new IllegalArgumentException("The catalog hides the group");
+        }
         requireLoaded();
         try {
             return versions.publisher().orElseThrow().publish(id, description, publisher, isRunning);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 final class ProblemTracker {
@@ -87,10 +88,10 @@ final class ProblemTracker {
         return histories.keys();
     }
 
-    Map<Kind, Integer> counts() {
+    Map<Kind, Integer> counts(Predicate<String> applications) {
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
-        histories
-                .entries()
+        histories.entries().stream()
+                .filter(entry -> applications.test(entry.getKey()))
                 .forEach(entry -> entry.getValue().exported().forEach(kind -> counts.merge(kind, 1, Integer::sum)));
         return counts;
     }

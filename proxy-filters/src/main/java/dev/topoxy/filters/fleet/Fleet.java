@@ -41,6 +41,7 @@ public final class Fleet {
 
     private volatile Duration interval;
     private volatile boolean expectsOthers;
+    private volatile boolean showsOwnGroupsOnly;
 
     /** Empty while this proxy does not read the summaries of others. */
     private volatile Optional<Coverage> coverage = Optional.empty();
@@ -166,15 +167,25 @@ public final class Fleet {
 
     /** Notes that someone looks at all groups, which makes a sidecar read them for a while. Returns why some may be missing. */
     public Optional<String> watchAll() {
+        if (showsOwnGroupsOnly) {
+            return whyOwnIncomplete();
+        }
         coverage.ifPresent(Coverage::demandAll);
         return coverage.flatMap(reading -> reading.whyIncomplete(true)).or(this::whyIgnored);
     }
 
     /** Like {@link #watchAll}, for one group. A sidecar reads its own groups anyway. */
     public Optional<String> watch(String groupId) {
-        return hasClientsHere(groupId)
-                ? coverage.flatMap(reading -> reading.whyIncomplete(false)).or(this::whyIgnored)
-                : watchAll();
+        return hasClientsHere(groupId) ? whyOwnIncomplete() : watchAll();
+    }
+
+    /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */
+    public void showOwnGroupsOnly() {
+        showsOwnGroupsOnly = true;
+    }
+
+    private Optional<String> whyOwnIncomplete() {
+        return coverage.flatMap(reading -> reading.whyIncomplete(false)).or(this::whyIgnored);
     }
 
     private Optional<String> whyIgnored() {

@@ -182,6 +182,11 @@ public final class GroupRegistry implements Feature {
         return streamsMembers(groupId).map(members -> members.count(now())).orElse(0);
     }
 
+    /** Returns whether the brokers have accepted members of a group through this proxy. They may have left since. */
+    public boolean hasAcceptedMembers(String groupId) {
+        return memberships.find(groupId).filter(Memberships.Entry::isListed).isPresent();
+    }
+
     /** Returns the members and rebalances of a group with any protocol, if the group is known. */
     public Optional<Membership> membership(String groupId) {
         return memberships

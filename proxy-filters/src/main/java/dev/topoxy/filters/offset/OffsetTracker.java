@@ -81,6 +81,11 @@ public final class OffsetTracker {
                 .filter(offsets -> !offsets.partitions().isEmpty());
     }
 
+    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
+    public boolean hasCommittedHere(String groupId) {
+        return read(groupId, TrackedOffsets::hasCommittedHere).orElse(false);
+    }
+
     /** Returns why the brokers cannot be asked, and how to change that. */
     public Optional<String> whyNoQueries() {
         return whyNoQueries.get();

@@ -137,6 +137,11 @@ final class TrackedOffsets {
         return !hasMembers && partitions().noneMatch(TrackedPartition::isCommitted);
     }
 
+    /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
+    boolean hasCommittedHere() {
+        return lastCommit != Uptime.NEVER;
+    }
+
     CommitRhythm rhythm() {
         return rhythm;
     }

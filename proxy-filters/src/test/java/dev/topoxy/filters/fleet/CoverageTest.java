@@ -2,7 +2,9 @@ package dev.topoxy.filters.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.kafka.Interest;
+import dev.topoxy.filters.group.GroupRegistry;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,5 +74,18 @@ class CoverageTest {
         sidecar.receiving(Interest.in(Set.of("shop", "new")));
 
         assertThat(sidecar.whyIncomplete(false)).isPresent();
+    }
+
+    @Test
+    void a_sidecar_that_shows_only_its_own_groups_never_reads_all() {
+        Coverage sidecar = coverage(Mode.SIDECAR);
+        Fleet fleet = Fleet.of(new GroupRegistry(HeapShare.unlimited(), nanos::get));
+        fleet.readWith(sidecar);
+        fleet.showOwnGroupsOnly();
+        read(sidecar, 60);
+
+        assertThat(fleet.watchAll()).isEmpty();
+        assertThat(fleet.watch("foreign")).isEmpty();
+        assertThat(sidecar.interest(() -> OWN)).isEqualTo(Interest.in(OWN));
     }
 }
