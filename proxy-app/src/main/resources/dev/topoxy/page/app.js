@@ -18,9 +18,12 @@ const loadApplication = async () => (await import('./views/application.js')).App
 const Application = lazy(loadApplication);
 const Lineage = lazy(async () => (await import('./views/lineage.js')).Lineage);
 
-function eventsPath(cluster, {application}) {
-  const query = application === undefined ? '' : '?application=' + encode(application);
-  return `clusters/${encode(cluster)}/events${query}`;
+/** Returns the path of the events of a view, and that of the same data as a document. */
+function livePaths(cluster, {application}) {
+  const base = 'clusters/' + encode(cluster);
+  return application === undefined
+    ? [base + '/events', base + '/applications']
+    : [`${base}/events?application=${encode(application)}`, `${base}/applications/${encode(application)}`];
 }
 
 function title({view, application, tab}) {
@@ -34,7 +37,7 @@ function Page() {
   const list = useJson('clusters', {everyMs: 60_000});
   const clusters = list.data?.clusters.map(each => each.cluster) ?? [];
   const cluster = route.cluster ?? clusters[0];
-  const live = useEvents(cluster === undefined ? undefined : eventsPath(cluster, route));
+  const live = useEvents(...cluster === undefined ? [] : livePaths(cluster, route));
   const stale = live.status === 'lost' && live.data !== undefined;
 
   const loaded = live.data !== undefined;

@@ -157,7 +157,6 @@ class AdminMemoryIT {
         assertThat(get(groups + "/large-0/topology").statusCode()).isEqualTo(200);
         assertAlive();
 
-        // All at once would be more connections than the admin port keeps open.
         requestAtOnce(groups, 0, GROUPS / 2);
         requestAtOnce(groups, GROUPS / 2, GROUPS);
         assertAlive();

@@ -11,6 +11,8 @@ import dev.topoxy.testkit.SharedBrokers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The login, and what the page shows if it gets no data. */
 abstract class ConnectionCases extends PageCases {
@@ -73,12 +75,39 @@ abstract class ConnectionCases extends PageCases {
         open("");
         // Shortens the time after which a silent connection counts as lost.
         browser.evaluate("window.setTimeout ="
-                + " (set => (call, ms) => set(call, ms === 45000 ? 100 : ms))(window.setTimeout);"
-                + " window.fetch = (send => (path, options) => path.includes('/events')"
+                + " (set => (call, ms) => set(call, [5000, 45000].includes(ms) ? 100 : ms))(window.setTimeout);"
+                + " window.fetch = (send => (path, options) => /events|applications/.test(path)"
                 + " ? new Promise((done, fail) => options.signal.addEventListener('abort', () => fail(new Error())))"
                 + " : send(path, options))(window.fetch);0");
         browser.evaluate("location.hash = '#/" + application("shop", "") + "'");
         awaitText(".message", "The proxy does not respond.");
+        assertQuiet();
+    }
+
+    /** The first stands for a proxy without room for a stream, the second for a reverse proxy that holds events back. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Promise.resolve(Response.json({detail: 'Full.'}, {status: 503, headers: {'Retry-After': 30}}))",
+                "new Promise((done, fail) => options.signal.addEventListener('abort', () => fail(new Error())))"
+            })
+    void without_events_the_page_polls(String noEvents) {
+        open("");
+        browser.evaluate("""
+            window.polls = 0;
+            window.setTimeout = (set => (call, ms) => set(call, ms > 3000 && ms < 7000 ? 300 : ms))(window.setTimeout);
+            window.fetch = (send => (path, options) => {
+              polls += path.endsWith('/applications/shop');
+              return path.includes('/events') ? %s : send(path, options);
+            })(window.fetch);
+            location.hash = '#/%s';
+            """.formatted(noEvents, application("shop", "")));
+        browser.await("polls > 2 && document.querySelector('.live-now') && document.querySelector('h1')"
+                + "?.textContent.includes('shop')");
+
+        browser.evaluate("location.hash = '#/'");
+        awaitCount(4, ".application-table tbody tr");
+        assertThat(count(".stale-banner")).isZero();
         assertQuiet();
     }
 

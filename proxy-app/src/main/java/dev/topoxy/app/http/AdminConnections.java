@@ -4,26 +4,40 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
- * The open connections of the admin port. A new connection is always accepted. If there are too many, another one is
- * closed, so no client can block health checks. Must be used only on the event loop of the admin port.
+ * The open connections of the admin port, and the memory that they hold. If either runs out, the {@link Client} that
+ * uses most of it loses a connection. A new connection is always accepted, so no client can lock out the others or
+ * block health checks. Must be used only on the event loop of the admin port.
  */
 final class AdminConnections {
 
-    private static final int MAX_OPEN = 128;
+    /** The number of connections grows with the heap share. This covers what one holds without being charged. */
+    private static final int SHARE_BYTES_PER_CONNECTION = 16 * 1024;
+
+    private static final int MIN_LIMIT = 128;
+    private static final int MAX_LIMIT = 2_048;
+
+    /**
+     * Clients without a login give way first, until they have only the capacity divided by this. They need that much,
+     * because every connection starts without a login, and so does every page.
+     */
+    private static final int NO_LOGIN_DIVISOR = 6;
 
     /** Time to read a response. Slower clients are disconnected when memory is low. */
     private static final long MAX_READ_NANOS = Duration.ofSeconds(2).toNanos();
@@ -32,11 +46,13 @@ final class AdminConnections {
     private static final int FREE_BYTES = 4 * 1024;
 
     private final HeapShare share;
+    private final int limit;
     private final Set<Connection> open = new HashSet<>();
     private final RateLimitedLog warnings;
 
     AdminConnections(HeapShare share, RateLimitedLog warnings) {
         this.share = share;
+        this.limit = (int) Math.max(MIN_LIMIT, Math.min(share.capacity() / SHARE_BYTES_PER_CONNECTION, MAX_LIMIT));
         this.warnings = warnings;
     }
 
@@ -44,33 +60,57 @@ final class AdminConnections {
     final class Connection {
         private final Channel channel;
         private final InetAddress address;
+        private Client client;
         private long usedNanos = System.nanoTime();
-        private boolean authenticated;
+        private long heldBytes;
+        private boolean idle;
         private boolean responding;
 
         private Connection(Channel channel) {
             this.channel = channel;
             SocketAddress remote = channel.remoteAddress();
             this.address =
-                    remote instanceof InetSocketAddress client ? client.getAddress() : InetAddress.getLoopbackAddress();
+                    remote instanceof InetSocketAddress socket ? socket.getAddress() : InetAddress.getLoopbackAddress();
+            this.client = Client.of(Caller.UNKNOWN, address);
         }
 
-        /**
-         * Records that a complete request has arrived.
-         *
-         * @param loggedIn whether the request has valid credentials
-         */
-        void requested(boolean loggedIn) {
+        /** Records that the head of a request has arrived. */
+        void requestedBy(Caller caller) {
             usedNanos = System.nanoTime();
-            authenticated = loggedIn;
+            client = Client.of(caller, address);
+            idle = false;
+        }
+
+        /** Records that all requests have their response, so that the client loses nothing if the connection is closed. */
+        void allResponsesSent() {
+            idle = true;
         }
 
         InetAddress address() {
             return address;
         }
 
+        Client client() {
+            return client;
+        }
+
         boolean isResponding() {
             return responding;
+        }
+
+        /** Charges the heap share until {@link #release} or the end of the connection. Returns false if it has no room. */
+        boolean tryAcquire(long bytes) {
+            if (bytes > 0 && !(open.contains(this) && acquireFor(this, bytes))) {
+                return false;
+            }
+            heldBytes += bytes;
+            return true;
+        }
+
+        void release(long bytes) {
+            long released = Math.min(bytes, heldBytes);
+            heldBytes -= released;
+            share.release(released);
         }
 
         /**
@@ -79,62 +119,115 @@ final class AdminConnections {
          */
         Optional<ChannelFuture> send(HttpContent message) {
             long bytes = Math.max(0, message.content().readableBytes() - FREE_BYTES);
-            if (!share.tryAcquireQuietly(bytes)) {
-                closeSlowReaders();
-                if (!share.tryAcquire(bytes)) {
-                    message.release();
-                    return Optional.empty();
-                }
+            if (!tryAcquire(bytes)) {
+                message.release();
+                return Optional.empty();
             }
             usedNanos = System.nanoTime();
             responding = true;
             return Optional.of(channel.writeAndFlush(message).addListener(written -> {
                 responding = false;
-                share.release(bytes);
+                release(bytes);
             }));
         }
+
+        /** Closes the socket at once. The TLS handler would first wait for the client to read what was sent. */
+        private void abort() {
+            Optional.ofNullable(channel.pipeline().firstContext())
+                    .ifPresentOrElse(ChannelHandlerContext::close, channel::close);
+            remove();
+        }
+
+        private void remove() {
+            open.remove(this);
+            release(heldBytes);
+        }
+    }
+
+    /** Returns the number of connections that can be open. */
+    int limit() {
+        return limit;
+    }
+
+    /** Returns whether connections hold more than half of the heap share for their requests. */
+    boolean holdMuchMemory() {
+        long bytes = open.stream()
+                .filter(connection -> !connection.responding)
+                .mapToLong(connection -> connection.heldBytes)
+                .sum();
+        return bytes > share.capacity() / 2;
     }
 
     /** Adds a new connection, and removes it when it is closed. */
     Connection add(Channel channel) {
-        if (open.size() >= MAX_OPEN) {
-            closeLeastImportant();
+        if (open.size() >= limit) {
+            closeOne();
         }
         Connection connection = new Connection(channel);
         open.add(connection);
-        channel.closeFuture().addListener(closed -> open.remove(connection));
+        channel.closeFuture().addListener(closed -> connection.remove());
         return connection;
     }
 
-    /**
-     * Closes one connection. Connections with a login are closed last. Among the others, the client with the most
-     * connections loses the least recently used one.
-     */
-    private void closeLeastImportant() {
+    /** Closes the least recently used connection of the client that has most. Idle ones come first. */
+    private void closeOne() {
         long now = System.nanoTime();
-        Map<InetAddress, Integer> byAddress = new HashMap<>();
-        open.forEach(connection -> byAddress.merge(connection.address, 1, Integer::sum));
-        open.stream()
-                .min(Comparator.comparing((Connection connection) -> connection.authenticated)
-                        .thenComparing(connection -> -byAddress.getOrDefault(connection.address, 0))
-                        .thenComparing(connection -> connection.usedNanos - now))
-                .ifPresent(connection -> {
-                    warnings.warn(
-                            "full",
-                            "The admin port has {} connections. Closed one from {} to accept another one.",
-                            open.size(),
-                            connection.address.getHostAddress());
-                    connection.channel.close();
-                });
+        Connection closed = Collections.min(
+                ofLargestClient(connection -> 1, limit),
+                Comparator.comparing((Connection connection) -> !connection.idle)
+                        .thenComparing(connection -> connection.usedNanos - now));
+        if (!closed.idle) {
+            warnings.warn(
+                    "full",
+                    "The admin port has {} connections. Closed one from {} to accept another one.",
+                    open.size(),
+                    closed.address.getHostAddress());
+        }
+        closed.abort();
     }
 
-    /** Closes the connections of slow readers to free memory for other responses. */
-    private void closeSlowReaders() {
+    /** Acquires memory. If there is none, takes it from slow readers, and then from clients that hold more. */
+    private boolean acquireFor(Connection needy, long bytes) {
+        if (share.tryAcquireQuietly(bytes)) {
+            return true;
+        }
+        closeSlowReaders(needy);
+        while (!share.tryAcquireQuietly(bytes)) {
+            List<Connection> largest =
+                    ofLargestClient(each -> each.heldBytes + (each == needy ? bytes : 0), share.capacity());
+            if (largest.contains(needy)) {
+                return share.tryAcquire(bytes);
+            }
+            Collections.max(largest, Comparator.comparingLong(each -> each.heldBytes))
+                    .abort();
+        }
+        return true;
+    }
+
+    /** Returns the connections of the client that must give way when a resource runs out. One must use some of it. */
+    private List<Connection> ofLargestClient(ToLongFunction<Connection> use, long capacity) {
+        ToLongFunction<List<Connection>> total =
+                connections -> connections.stream().mapToLong(use).sum();
+        Map<Boolean, List<Connection>> byLogin = open.stream()
+                .filter(connection -> use.applyAsLong(connection) > 0)
+                .collect(Collectors.partitioningBy(connection -> connection.client.hasLogin()));
+        List<Connection> with = byLogin.getOrDefault(true, List.of());
+        List<Connection> without = byLogin.getOrDefault(false, List.of());
+        List<Connection> candidates =
+                with.isEmpty() || total.applyAsLong(without) > capacity / NO_LOGIN_DIVISOR ? without : with;
+        return Collections.max(
+                candidates.stream()
+                        .collect(Collectors.groupingBy(Connection::client))
+                        .values(),
+                Comparator.comparingLong(total));
+    }
+
+    private void closeSlowReaders(Connection except) {
         long now = System.nanoTime();
         open.stream()
-                .filter(connection -> connection.responding && now - connection.usedNanos > MAX_READ_NANOS)
+                .filter(each -> each != except && each.responding && now - each.usedNanos > MAX_READ_NANOS)
                 .toList()
-                .forEach(connection -> connection.channel.close());
+                .forEach(Connection::abort);
     }
 
     void closeAll() {

@@ -60,9 +60,10 @@ public record AdminRequest(
         return new AdminRequest(method, path, query, host, caller, ifNoneMatch, crossOrigin, body, matched);
     }
 
-    /** Returns this request without its If-None-Match header. */
-    AdminRequest unconditional() {
-        return new AdminRequest(method, path, query, host, caller, Optional.empty(), crossOrigin, body, arguments);
+    /** Returns this request without its If-None-Match header and its caller's name, so that others can share the response. */
+    AdminRequest repeatable() {
+        Caller nameless = new Caller("", caller.login(), caller.grants());
+        return new AdminRequest(method, path, query, host, nameless, Optional.empty(), crossOrigin, body, arguments);
     }
 
     boolean isChange() {

@@ -18,6 +18,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.concurrent.Future;
 
 /**
  * Handles the requests of one HTTP connection one after the other. Receives complete requests and writes full
@@ -36,6 +38,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     private final RequestTimeoutHandler timeouts;
     private final Connection connection;
     private final ArrayDeque<Received> waiting = new ArrayDeque<>(1);
+    private Optional<Future<?>> handling = Optional.empty();
     private boolean busy;
     private boolean streaming;
 
@@ -72,14 +75,15 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
             refuse(ctx, refused);
         } else {
             timeouts.allResponsesSent();
+            connection.allResponsesSent();
         }
     }
 
     private void handle(ChannelHandlerContext ctx, Complete received) {
         AdminRequest request = received.request();
         boolean keepAlive = received.keepAlive() && !timeouts.hasLargeRequest();
-        connection.requested(request.caller().login() != Caller.Login.NONE);
-        router.handle(request, ctx.executor(), response -> {
+        handling = Optional.of(router.handle(request, connection.client(), ctx.executor(), response -> {
+            handling = Optional.empty();
             if (request.isChange()) {
                 AuditLog.add(request, connection.address(), response.status());
             }
@@ -88,7 +92,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
             } else {
                 write(ctx, response, received.head(), keepAlive);
             }
-        });
+        }));
     }
 
     /** Leaves it to the client to close the connection. While it still sends, a reset would destroy the response. */
@@ -106,7 +110,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
      */
     private void startEvents(ChannelHandlerContext ctx, Complete request, WrittenResponse response) {
         if (!events.hasRoom()) {
-            AdminResponse full = AdminResponse.retryLater(30, "Too many event streams are open. Close some pages.");
+            AdminResponse full = AdminResponse.retryLater(30, "Too many event streams are open. Poll, or raise -Xmx.");
             write(ctx, WrittenResponse.of(full), false, false);
             return;
         }
@@ -167,6 +171,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         waiting.clear();
+        handling.ifPresent(request -> request.cancel(false));
     }
 
     @Override

@@ -44,7 +44,6 @@ public final class AdminServer implements AutoCloseable {
     private final EventLoopGroup eventLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("admin", true), NioIoHandler.newFactory());
     private final Workers workers = new Workers();
-    private final HeapShare share;
     private final RateLimitedLog warnings =
             new RateLimitedLog(LoggerFactory.getLogger(AdminServer.class), Duration.ofSeconds(10));
     private final AdminConnections connections;
@@ -61,7 +60,6 @@ public final class AdminServer implements AutoCloseable {
 
     private AdminServer(AdminConfig config, AdminPort port, HeapShare share, Failures failures) {
         this.port = port;
-        this.share = share;
         connections = new AdminConnections(share, warnings);
         router = new Router(
                 new AccessControl(config, port),
@@ -69,7 +67,7 @@ public final class AdminServer implements AutoCloseable {
                 RequestTimeoutHandler.maxBodyBytes(share),
                 share.capacity() / 2,
                 failures);
-        events = new EventStreams(router, eventLoop.next());
+        events = new EventStreams(router, connections, eventLoop.next());
     }
 
     /**
@@ -132,14 +130,14 @@ public final class AdminServer implements AutoCloseable {
     private void accept(Channel client) {
         Connection connection = connections.add(client);
         RequestTimeoutHandler timeouts =
-                new RequestTimeoutHandler(port.timeout(), port.tls().isPresent(), warnings, share);
+                new RequestTimeoutHandler(port.timeout(), port.tls().isPresent(), warnings, connection);
         client.pipeline()
                 .addLast(
                         new TlsMismatchHandler(port.tls(), timeouts),
                         timeouts,
                         new IdleStateHandler(true, 0, 0, IDLE_SECONDS, TimeUnit.SECONDS),
                         new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_CHUNK_BYTES),
-                        new RequestDecoder(router, timeouts, connection.address()),
+                        new RequestDecoder(router, timeouts, connection),
                         new AdminRequestHandler(router, events, timeouts, connection));
     }
 

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * The connections that receive server-sent events. An event contains the response to a request. The request is repeated
- * at regular intervals, once for all connections whose caller sent the same one. A connection gets an event if the
- * response has changed, and is closed when the rights of its caller change.
+ * at regular intervals, once for all connections that sent the same one with the same roles. A connection gets an event
+ * if the response has changed, and is closed when the rights of its caller change.
  * No event is kept for later: a slow reader misses some, and continues with the newest one.
  *
  * <p>Used only on the event loop of the admin port.
@@ -32,7 +32,6 @@ final class EventStreams {
     /** Media type of server-sent events. */
     static final String TYPE = "text/event-stream";
 
-    private static final int MAX_CONNECTIONS = 32;
     private static final int INTERVAL_SECONDS = 2;
 
     /** The number of failures in a row after which clients must not show the last event as current. */
@@ -41,18 +40,20 @@ final class EventStreams {
     private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(14).toNanos();
 
     private final Router router;
+    private final AdminConnections connections;
     private final EventExecutor eventLoop;
     private final Set<Listener> listeners = new HashSet<>();
     private boolean scheduled;
 
-    EventStreams(Router router, EventExecutor eventLoop) {
+    EventStreams(Router router, AdminConnections connections, EventExecutor eventLoop) {
         this.router = router;
+        this.connections = connections;
         this.eventLoop = eventLoop;
     }
 
-    /** Returns whether another connection can receive events. */
+    /** Returns whether another connection can receive events, and leave enough for the pages that poll instead. */
     boolean hasRoom() {
-        return listeners.size() < MAX_CONNECTIONS;
+        return listeners.size() < connections.limit() * 2 / 3 && !connections.holdMuchMemory();
     }
 
     /**
@@ -61,8 +62,7 @@ final class EventStreams {
      * @param first response to the request
      */
     void add(Channel channel, Connection connection, Complete received, WrittenResponse first) {
-        Listener listener =
-                new Listener(channel, connection, received.request().unconditional(), received.credentials());
+        Listener listener = new Listener(channel, connection, received.request(), received.credentials());
         listeners.add(listener);
         channel.closeFuture().addListener(closed -> listeners.remove(listener));
         listener.accept(first);
@@ -81,10 +81,11 @@ final class EventStreams {
         closeRevoked();
         listeners.stream()
                 .filter(listener -> !listener.waiting && !listener.connection.isResponding())
-                .collect(Collectors.groupingBy(listener -> listener.request))
+                .collect(Collectors.groupingBy(listener -> listener.request.repeatable()))
                 .forEach((request, same) -> {
                     same.forEach(listener -> listener.waiting = true);
-                    router.handle(request, eventLoop, response -> same.forEach(listener -> listener.accept(response)));
+                    Client client = same.get(0).connection.client();
+                    router.handle(request, client, eventLoop, response -> same.forEach(listener -> listener.accept(response)));
                 });
         schedule();
     }

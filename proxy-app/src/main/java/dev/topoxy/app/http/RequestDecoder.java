@@ -1,5 +1,6 @@
 package dev.topoxy.app.http;
 
+import dev.topoxy.app.http.AdminConnections.Connection;
 import dev.topoxy.app.http.RequestTimeoutHandler.Fault;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,7 +15,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.ByteArrayOutputStream;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +37,17 @@ final class RequestDecoder extends SimpleChannelInboundHandler<HttpObject> {
 
     private final Router router;
     private final RequestTimeoutHandler timeouts;
-    private final InetAddress address;
+    private final Connection connection;
     private @Nullable Incomplete current;
     private boolean refused;
 
     /** A request whose body is being read. */
     private record Incomplete(Complete start, long maxBytes, ByteArrayOutputStream body) {}
 
-    RequestDecoder(Router router, RequestTimeoutHandler timeouts, InetAddress address) {
+    RequestDecoder(Router router, RequestTimeoutHandler timeouts, Connection connection) {
         this.router = router;
         this.timeouts = timeouts;
-        this.address = address;
+        this.connection = connection;
     }
 
     @Override
@@ -70,12 +70,13 @@ final class RequestDecoder extends SimpleChannelInboundHandler<HttpObject> {
 
     private void start(ChannelHandlerContext ctx, HttpRequest http) {
         boolean head = http.method().equals(HttpMethod.HEAD);
-        RequestCredentials credentials = new RequestCredentials(address, http.headers());
+        RequestCredentials credentials = new RequestCredentials(connection.address(), http.headers());
         Optional<AdminRequest> request = AdminRequest.of(http, router.identify(credentials));
         if (request.isEmpty()) {
             refuse(ctx, invalid(), head);
             return;
         }
+        connection.requestedBy(request.get().caller());
         long maxBytes = router.maxBodyBytes(request.get());
         if (HttpUtil.getContentLength(http, 0L) > maxBytes) {
             refuse(ctx, router.refuseBody(request.get()), head);

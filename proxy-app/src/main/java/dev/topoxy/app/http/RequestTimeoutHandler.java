@@ -1,5 +1,6 @@
 package dev.topoxy.app.http;
 
+import dev.topoxy.app.http.AdminConnections.Connection;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -49,7 +50,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
 
     private final Duration timeout;
     private final RateLimitedLog warnings;
-    private final HeapShare share;
+    private final Connection connection;
     private long reserved;
     private long received;
     private boolean anyBytesReceived;
@@ -61,13 +62,13 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /**
      * @param secured whether the connection starts with a TLS handshake
      * @param warnings log for closed connections
-     * @param share heap share that is charged for requests until their responses have been sent
+     * @param connection is charged for requests until their responses have been sent
      */
-    RequestTimeoutHandler(Duration timeout, boolean secured, RateLimitedLog warnings, HeapShare share) {
+    RequestTimeoutHandler(Duration timeout, boolean secured, RateLimitedLog warnings, Connection connection) {
         this.timeout = timeout;
         this.handshakeDue = secured;
         this.warnings = warnings;
-        this.share = share;
+        this.connection = connection;
     }
 
     /** Returns the size of the largest body that fits into a share, beside the head of its request. */
@@ -123,7 +124,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     /** Releases the memory of requests. Must be called when all of them have received their response. */
     void allResponsesSent() {
         received = 0;
-        share.release(reserved);
+        connection.release(reserved);
         reserved = 0;
     }
 
@@ -176,7 +177,7 @@ final class RequestTimeoutHandler extends ChannelInboundHandlerAdapter {
     private boolean reserve(int more) {
         received += more;
         long needed = COPIES * Math.max(0, received - FREE_BYTES);
-        if (!share.tryAcquire(needed - reserved)) {
+        if (!connection.tryAcquire(needed - reserved)) {
             return false;
         }
         reserved = needed;

@@ -39,7 +39,8 @@ public record Route(
         Work work = switch (access) {
             case HEALTH -> Work.IMMEDIATE;
             case METRICS -> Work.METRICS;
-            case PAGE, DATA -> Work.DATA;
+            case PAGE -> Work.FILES;
+            case DATA -> Work.DATA;
         };
         return new Route("GET", parts(path), access, Role.VIEW, SMALL_BODY_BYTES, work, endpoint);
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -90,16 +91,22 @@ final class Router {
         return request.with(route.match(request.path()).orElseThrow());
     }
 
-    /** Handles a request, and passes the response to a callback on the event loop, unless that has stopped. */
-    void handle(AdminRequest request, Executor eventLoop, Consumer<WrittenResponse> callback) {
-        CompletableFuture<Void> unused = respond(request).thenAcceptAsync(callback, eventLoop);
+    /**
+     * Handles a request, and passes the response to a callback on the event loop, unless that has stopped.
+     *
+     * @return can be cancelled while the request waits for a thread; the callback is then not called
+     */
+    Future<?> handle(AdminRequest request, Client client, Executor eventLoop, Consumer<WrittenResponse> callback) {
+        CompletableFuture<WrittenResponse> response = respond(request, client);
+        CompletableFuture<Void> unused = response.thenAcceptAsync(callback, eventLoop);
+        return response;
     }
 
     /** Returns the response. The future never fails. */
-    private CompletableFuture<WrittenResponse> respond(AdminRequest request) {
+    private CompletableFuture<WrittenResponse> respond(AdminRequest request, Client client) {
         Optional<Route> route = route(request);
         return route.isPresent()
-                ? respond(route.get(), matched(request, route.get()))
+                ? respond(route.get(), matched(request, route.get()), client)
                 : completed(rejection(request).orElseGet(() -> noRoute(request)));
     }
 
@@ -121,13 +128,13 @@ final class Router {
         return allowed;
     }
 
-    private CompletableFuture<WrittenResponse> respond(Route route, AdminRequest request) {
+    private CompletableFuture<WrittenResponse> respond(Route route, AdminRequest request, Client client) {
         Optional<AdminResponse> rejection = accessControl.rejection(request, route);
         if (rejection.isPresent()) {
             return completed(rejection.get());
         }
         try {
-            return CompletableFuture.supplyAsync(() -> run(route, request), workers.of(route.work()));
+            return workers.submit(route.work(), client, () -> run(route, request));
         } catch (RejectedExecutionException e) {
             return completed(AdminResponse.retryLater(1, "Too many concurrent requests. Try again."));
         }

@@ -1,59 +1,148 @@
 package dev.topoxy.app.http;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/** The threads that handle requests. Each type of work has separate threads, so none waits for another. */
+/**
+ * The threads that handle requests. Each type of work has separate threads, so none waits for another. Clients take
+ * turns, so one with many requests cannot make the others wait for all of them. The number of connections limits the
+ * waiting requests, because each has at most one.
+ */
 final class Workers implements AutoCloseable {
-
-    private static final int MAX_WAITING = 32;
 
     /** The type of work that a request causes. */
     enum Work {
         /** Runs on the event loop. */
-        IMMEDIATE(0),
-        DATA(2),
-        METRICS(1),
+        IMMEDIATE(0, 0),
+        /** The files of the page, which anyone may request. */
+        FILES(1, 1_024),
+        DATA(2, 1_024),
+        METRICS(1, 32),
         /** One request at a time, which may use much memory, and a processor for a while. */
-        HEAVY(1);
+        HEAVY(1, 32);
 
         private final int threads;
+        private final int maxWaitingPerClient;
 
-        Work(int threads) {
+        Work(int threads, int maxWaitingPerClient) {
             this.threads = threads;
+            this.maxWaitingPerClient = maxWaitingPerClient;
         }
     }
 
-    private final Map<Work, ThreadPoolExecutor> executors = new EnumMap<>(Work.class);
+    private final Map<Work, Pool> pools = new EnumMap<>(Work.class);
 
     Workers() {
-        for (Work work : EnumSet.complementOf(EnumSet.of(Work.IMMEDIATE))) {
-            ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                    work.threads,
-                    work.threads,
-                    30,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(MAX_WAITING),
-                    new DefaultThreadFactory("admin-worker", true));
-            executor.allowCoreThreadTimeOut(true);
-            executors.put(work, executor);
-        }
+        EnumSet.complementOf(EnumSet.of(Work.IMMEDIATE)).forEach(work -> pools.put(work, new Pool(work)));
     }
 
-    /** Returns the executor for a type of work. It rejects tasks when its queue is full. */
-    Executor of(Work work) {
-        return work == Work.IMMEDIATE ? Runnable::run : Objects.requireNonNull(executors.get(work));
+    /**
+     * Runs a task when it is the client's turn. The result can be cancelled only while the task waits.
+     *
+     * @throws RejectedExecutionException if too many tasks of the client wait
+     */
+    <T> CompletableFuture<T> submit(Work work, Client client, Supplier<T> task) {
+        if (work == Work.IMMEDIATE) {
+            return CompletableFuture.supplyAsync(task, Runnable::run);
+        }
+        Pool pool = Objects.requireNonNull(pools.get(work));
+        Job<T> job = new Job<>(pool, client, task);
+        pool.add(job);
+        return job;
     }
 
     @Override
     public void close() {
-        executors.values().forEach(ThreadPoolExecutor::shutdownNow);
+        pools.values().forEach(pool -> pool.threads.shutdownNow());
+    }
+
+    private static final class Job<T> extends CompletableFuture<T> {
+        private final Pool pool;
+        private final Client client;
+        private final Supplier<T> task;
+
+        private Job(Pool pool, Client client, Supplier<T> task) {
+            this.pool = pool;
+            this.client = client;
+            this.task = task;
+        }
+
+        private void run() {
+            completeAsync(task, Runnable::run);
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterrupt) {
+            return pool.remove(this) && super.cancel(mayInterrupt);
+        }
+    }
+
+    /** The threads of one type of work, and the jobs that wait for them. */
+    private static final class Pool {
+        private final Work work;
+        private final ThreadPoolExecutor threads;
+
+        /** The client whose turn it is comes first. No queue is empty. */
+        private final Map<Client, Queue<Job<?>>> waiting = new LinkedHashMap<>();
+
+        /** The executor holds this once for each waiting job. Which job runs is decided when a thread is free. */
+        private final Runnable runNext = () -> next().ifPresent(Job::run);
+
+        private Pool(Work work) {
+            this.work = work;
+            threads = new ThreadPoolExecutor(
+                    work.threads,
+                    work.threads,
+                    30,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    new DefaultThreadFactory("admin-worker", true));
+            threads.allowCoreThreadTimeOut(true);
+        }
+
+        private synchronized void add(Job<?> job) {
+            Queue<Job<?>> jobs = waiting.computeIfAbsent(job.client, first -> new ArrayDeque<>());
+            if (jobs.size() >= work.maxWaitingPerClient) {
+                throw new RejectedExecutionException();
+            }
+            jobs.add(job);
+            threads.execute(runNext);
+        }
+
+        private synchronized Optional<Job<?>> next() {
+            return waiting.keySet().stream().findFirst().map(client -> {
+                Queue<Job<?>> jobs = Objects.requireNonNull(waiting.remove(client));
+                Job<?> job = jobs.remove();
+                if (!jobs.isEmpty()) {
+                    waiting.put(client, jobs);
+                }
+                return job;
+            });
+        }
+
+        private synchronized boolean remove(Job<?> job) {
+            Queue<Job<?>> jobs = waiting.get(job.client);
+            if (jobs == null || !jobs.remove(job)) {
+                return false;
+            }
+            if (jobs.isEmpty()) {
+                waiting.remove(job.client);
+            }
+            threads.remove(runNext);
+            return true;
+        }
     }
 }

@@ -3,6 +3,7 @@
 import {withStorage} from './storage.js';
 
 const SILENCE_MS = 45_000;
+const FIRST_EVENT_MS = 5_000;
 let token = withStorage(() => sessionStorage.getItem('token')) ?? '';
 let onUnauthorized = () => {};
 
@@ -56,6 +57,19 @@ export async function getJson(path, signal) {
   return (await request(path, signal)).json();
 }
 
+/** Like {@link getJson}, but fails if the proxy stays silent. */
+export async function pollJson(path, signal) {
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(), SILENCE_MS);
+  try {
+    return await getJson(path, AbortSignal.any([signal, silence.signal]));
+  } catch (error) {
+    throw silence.signal.aborted ? new ApiError('The proxy does not respond.') : error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** Sends a text, and returns the JSON of the response. */
 export async function postText(path, text) {
   return (await request(path, undefined, text)).json();
@@ -72,22 +86,23 @@ export async function getText(path, signal) {
 export async function* serverSentEvents(path, signal) {
   const silence = new AbortController();
   let timer;
-  function expectData() {
+  function expectData(ms) {
     clearTimeout(timer);
-    // The proxy sends a comment every 15 seconds. Without any, the connection is lost although it looks open.
-    timer = setTimeout(() => silence.abort(), SILENCE_MS);
+    timer = setTimeout(() => silence.abort(), ms);
   }
   try {
-    expectData();
+    // The first event comes at once, unless a reverse proxy holds it back.
+    expectData(FIRST_EVENT_MS);
     const response = await request(path, AbortSignal.any([signal, silence.signal]));
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let unread = '';
     for (;;) {
-      expectData();
       const {done, value} = await reader.read();
       if (done) {
         return;
       }
+      // The proxy sends a comment every 15 seconds. Without any, the connection is lost although it looks open.
+      expectData(SILENCE_MS);
       unread += value;
       const messages = unread.split(/\r?\n\r?\n/);
       unread = messages.pop();
@@ -96,8 +111,6 @@ export async function* serverSentEvents(path, signal) {
         yield data === '' ? undefined : JSON.parse(data);
       }
     }
-  } catch (error) {
-    throw silence.signal.aborted ? new ApiError('The proxy does not respond.') : error;
   } finally {
     clearTimeout(timer);
   }

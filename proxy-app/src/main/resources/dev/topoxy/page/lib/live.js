@@ -1,44 +1,67 @@
 // Data that stays up to date while the page is visible. Layout effects request it before the browser paints.
 
 import {useLayoutEffect, useRef, useState} from '../vendor/preact/standalone.module.js';
-import {ApiError, getText, serverSentEvents} from './api.js';
+import {getText, pollJson, serverSentEvents} from './api.js';
 
 const MAX_DELAY_MS = 10_000;
 const OLD_MS = 30_000;
+const POLL_MS = 5_000;
+const STREAM_AGAIN_MS = 60_000;
 
 /** Returns the last data with the current time of the proxy. Events come only when something else has changed. */
 function unchanged({data, receivedAt}) {
   return data && {...data, time: new Date(Date.parse(data.time) + Date.now() - receivedAt).toISOString()};
 }
 
+/** Returns between three and five quarters of a time, so that pages that failed together do not return together. */
+function spread(ms) {
+  return ms * (0.75 + Math.random() / 2);
+}
+
 /**
- * Keeps a connection for server-sent events, and publishes its state: `status` is connecting, live or lost. The last data
- * remains when the connection is lost. A hidden tab has no connection.
+ * Keeps a connection for server-sent events, and publishes its state: `status` is connecting, live or lost. While it gets
+ * no events, it polls the same data at `pollPath`. The last data remains when that fails too. A hidden tab has no connection.
  */
-function connect(path, publish) {
+function connect(path, pollPath, publish) {
   let state = {status: 'connecting'};
   let connection = new AbortController();
   let timer;
   let failures = 0;
+  let streamAt = 0;
 
   function update(changes) {
     state = {...state, ...changes};
     publish(state);
   }
 
+  function receive(data) {
+    failures = 0;
+    update({status: 'live', data, receivedAt: Date.now(), error: undefined});
+  }
+
+  /** Receives events until the stream ends or fails. If the proxy is at fault, the poll that follows gets the reason. */
+  async function listen(signal) {
+    streamAt = Date.now() + spread(STREAM_AGAIN_MS);
+    for await (const data of serverSentEvents(path, signal)) {
+      streamAt = 0;
+      receive(data ?? unchanged(state));
+    }
+  }
+
   async function open() {
     close();
     const {signal} = connection = new AbortController();
     try {
-      for await (const data of serverSentEvents(path, signal)) {
-        failures = 0;
-        update({status: 'live', data: data ?? unchanged(state), receivedAt: Date.now(), error: undefined});
+      if (Date.now() >= streamAt) {
+        await listen(signal).catch(() => {});
       }
-      throw new ApiError('The proxy closed the connection.');
+      receive(await pollJson(pollPath, signal));
+      timer = setTimeout(open, spread(POLL_MS));
     } catch (error) {
       if (signal.aborted) {
         return;
       }
+      streamAt = 0;
       const delay = error.retryAfterMs ?? Math.min(500 * 2 ** failures, MAX_DELAY_MS);
       failures++;
       // A restart of the proxy is not worth a warning, but old data is.
@@ -58,6 +81,7 @@ function connect(path, publish) {
     if (document.hidden) {
       close();
     } else {
+      streamAt = 0;
       open();
     }
   }
@@ -73,17 +97,17 @@ function connect(path, publish) {
   };
 }
 
-/** Returns the state of {@link connect} for a path, and `retry()`. Without a path there is no connection. */
-export function useEvents(path) {
+/** Returns the state of {@link connect} for two paths, and `retry()`. Without a path there is no connection. */
+export function useEvents(path, pollPath) {
   const [state, setState] = useState({});
   const connection = useRef();
   useLayoutEffect(() => {
     if (path === undefined) {
       return undefined;
     }
-    connection.current = connect(path, next => setState({...next, path}));
+    connection.current = connect(path, pollPath, next => setState({...next, path}));
     return () => connection.current.close();
-  }, [path]);
+  }, [path, pollPath]);
   const current = state.path === path && path !== undefined ? state : {status: 'connecting'};
   return {...current, retry: () => connection.current?.retry()};
 }

@@ -250,13 +250,13 @@ class ApplicationApiTest {
     @Test
     void connections_for_events_are_limited_and_release_their_memory() throws Exception {
         List<Events> open = new ArrayList<>();
-        for (int i = 0; i < 32; i++) {
+        String status;
+        do {
             open.add(new Events(listen, "?application=shop"));
-            assertThat(open.get(i).status()).contains("200");
-        }
-        try (Events tooMany = new Events(listen, "")) {
-            assertThat(tooMany.status()).contains("503");
-        }
+            status = open.get(open.size() - 1).status();
+        } while (status.contains("200") && open.size() < 1_000);
+        assertThat(status).contains("503");
+        assertThat(open).hasSizeGreaterThan(100);
         for (Events each : open) {
             each.close();
         }

@@ -22,7 +22,7 @@ class AdminLimitsTest extends AbstractAdminServerTest {
         start(Optional.of(TOKEN), AdminConfig.Open.HEALTH);
         List<Socket> open = new ArrayList<>();
         try {
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 400; i++) {
                 Socket socket = keepAlive("/livez");
                 open.add(socket);
                 assertThat(socket.getInputStream().read()).as("response %s", i).isEqualTo('H');
@@ -44,7 +44,7 @@ class AdminLimitsTest extends AbstractAdminServerTest {
             trusted.setSoTimeout(20_000);
             trusted.getOutputStream().write((line.formatted(1) + "\r\n").getBytes(StandardCharsets.US_ASCII));
             assertThat(trusted.getInputStream().read()).isEqualTo('H');
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 400; i++) {
                 Socket socket = keepAlive("/livez");
                 open.add(socket);
                 assertThat(socket.getInputStream().read()).as("response %s", i).isEqualTo('H');

@@ -164,8 +164,8 @@ class RolesTest extends AbstractAdminServerTest {
                 Socket other = events(BUILD)) {
             BufferedReader ofViewer = reader(one);
             BufferedReader ofBuild = reader(other);
-            assertThat(data(ofViewer, 2)).hasSize(2).allMatch(line -> line.contains("viewer"));
-            assertThat(data(ofBuild, 2)).hasSize(2).allMatch(line -> line.contains("build"));
+            assertThat(data(ofViewer, 2)).hasSize(2).allMatch(line -> line.contains("view"));
+            assertThat(data(ofBuild, 2)).hasSize(2).allMatch(line -> line.contains("publish"));
 
             change(AdminAccess.of(VIEWER));
 
