@@ -30,7 +30,8 @@ abstract class LineageCases extends PageCases {
         open(application("shop", "/topology"));
         // In a large cluster, the list contains only the most urgent applications.
         browser.evaluate("window.fetch = (send => (path, options) => path.includes('/events')"
-                + " ? Promise.resolve(new Response('data: {\"applications\": []}\\n\\n'))"
+                + " ? Promise.resolve(new Response(new ReadableStream({start: stream =>"
+                + " stream.enqueue(new TextEncoder().encode('data: {\"applications\": []}\\n\\n'))})))"
                 + " : send(path, options))(window.fetch);0");
         browser.evaluate("location.hash = '#/" + RunningShop.CLUSTER + "/lineage'");
         awaitCount(4, ".drawing .application");
