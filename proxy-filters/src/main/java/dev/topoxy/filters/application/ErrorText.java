@@ -7,6 +7,7 @@ import dev.topoxy.filters.traffic.RejectedClient;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Explains a failure with the names in it.
@@ -63,18 +64,18 @@ public record ErrorText(String application, Failure failure) {
     }
 
     private Problem withFix(Problem problem) {
-        String user = failure.source().user();
+        BrokerUser user = user();
         return switch (failure.error()) {
             case "TOPIC_AUTHORIZATION_FAILED" -> {
                 if (failure.operation() == Operation.CREATE) {
                     yield allowingInternalTopics(problem, user, application);
                 }
-                yield problem.withCommand(ShellCommand.ALLOW_TOPIC, principal(user), right(), failure.topic());
+                yield allowing(problem, user, ShellCommand.ALLOW_TOPIC, right(), failure.topic());
             }
             case "GROUP_AUTHORIZATION_FAILED" ->
-                problem.withCommand(ShellCommand.ALLOW_GROUP, principal(user), application);
+                allowing(problem, user, ShellCommand.ALLOW_GROUP, application);
             case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" ->
-                problem.withCommand(ShellCommand.ALLOW_TRANSACTIONS, principal(user), application + "-");
+                allowing(problem, user, ShellCommand.ALLOW_TRANSACTIONS, application + "-");
             default ->
                 problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
                                 && problem.topic().isPresent()
@@ -84,12 +85,21 @@ public record ErrorText(String application, Failure failure) {
     }
 
     /** Returns a problem with the command that lets a user create the internal topics of an application. */
-    static Problem allowingInternalTopics(Problem problem, String user, String application) {
-        return problem.withCommand(ShellCommand.ALLOW_INTERNAL_TOPICS, principal(user), application + "-");
+    static Problem allowingInternalTopics(Problem problem, BrokerUser user, String application) {
+        return allowing(problem, user, ShellCommand.ALLOW_INTERNAL_TOPICS, application + "-");
     }
 
-    private static String principal(String user) {
-        return "User:" + user;
+    private static Problem allowing(Problem problem, BrokerUser user, ShellCommand form, String... others) {
+        if (user.usesIam()) {
+            return problem;
+        }
+        String principal = user.name().map(name -> "User:" + name).orElse(ShellCommand.PRINCIPAL);
+        return problem.withCommand(
+                form, Stream.concat(Stream.of(principal), Stream.of(others)).toArray());
+    }
+
+    private BrokerUser user() {
+        return new BrokerUser(failure.source().user());
     }
 
     private String filled(String template) {
@@ -99,7 +109,9 @@ public record ErrorText(String application, Failure failure) {
     private String valueOf(String placeholder) {
         return switch (placeholder) {
             case "application" -> application;
-            case "user" ->
+            case "user" -> user().object();
+            case "User" -> user().subject();
+            case "login" ->
                 failure.source().user().isEmpty()
                         ? "(unknown)"
                         : failure.source().user();

@@ -31,6 +31,9 @@ enum ShellCommand {
             "--add --allow-principal {principal} --operation Write --transactional-id {name}"
                     + " --resource-pattern-type prefixed");
 
+    /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
+    static final String PRINCIPAL = "\"$PRINCIPAL\"";
+
     /** The values that each placeholder accepts. None accepts {@code *}, which stands for everything in an ACL. */
     private static final Map<String, Pattern> PLACEHOLDERS = Map.of(
             "{topic}", Pattern.compile("[\\w.-]{1,249}"),
@@ -68,10 +71,13 @@ enum ShellCommand {
                 continue;
             }
             String value = remaining.next().toString();
-            if (!accepted.matcher(value).matches()) {
+            if (word.equals("{principal}") && value.equals(PRINCIPAL)) {
+                words.add(value);
+            } else if (accepted.matcher(value).matches()) {
+                words.add(quote(value));
+            } else {
                 return Optional.empty();
             }
-            words.add(quote(value));
         }
         return Optional.of(String.join(" ", words)).filter(command -> command.length() <= MAX_CHARS);
     }

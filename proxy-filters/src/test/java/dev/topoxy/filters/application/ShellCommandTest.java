@@ -57,6 +57,16 @@ class ShellCommandTest {
     }
 
     @Test
+    void only_a_principal_can_be_a_variable() {
+        String command = ShellCommand.ALLOW_GROUP
+                .with(ShellCommand.PRINCIPAL, ShellCommand.PRINCIPAL)
+                .orElseThrow();
+
+        assertThat(command).endsWith("--allow-principal \"$PRINCIPAL\" --operation Read --group '\"$PRINCIPAL\"'");
+        assertThat(ShellCommand.rebuild(command)).contains(command);
+    }
+
+    @Test
     void a_text_with_broken_quotes_is_no_command() {
         String command = ShellCommand.ALLOW_GROUP.with("User:shop", "NAME").orElseThrow();
 
