@@ -4,11 +4,10 @@ import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.RejectedClient;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Explains a failure with the names in it.
@@ -71,48 +70,32 @@ public record ErrorText(String application, Failure failure) {
                 if (failure.operation() == Operation.CREATE) {
                     yield allowingInternalTopics(problem, user, application);
                 }
-                yield failure.topic().isEmpty()
-                        ? problem
-                        : allowing(problem, user, right(), "--topic", failure.topic());
+                yield allowing(problem, user, ShellCommand.ALLOW_TOPIC, right(), failure.topic());
             }
-            case "GROUP_AUTHORIZATION_FAILED" -> allowing(problem, user, "Read", "--group", application);
+            case "GROUP_AUTHORIZATION_FAILED" ->
+                allowing(problem, user, ShellCommand.ALLOW_GROUP, application);
             case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" ->
-                allowing(
-                        problem,
-                        user,
-                        "Write",
-                        "--transactional-id",
-                        application + "-",
-                        "--resource-pattern-type",
-                        "prefixed");
+                allowing(problem, user, ShellCommand.ALLOW_TRANSACTIONS, application + "-");
             default ->
                 problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
                                 && problem.topic().isPresent()
-                        ? problem.withCommand(
-                                "kafka-topics.sh",
-                                "--bootstrap-server",
-                                ShellCommand.BROKERS,
-                                "--describe",
-                                "--topic",
-                                failure.topic())
+                        ? problem.withCommand(ShellCommand.DESCRIBE_TOPIC, failure.topic())
                         : problem;
         };
     }
 
     /** Returns a problem with the command that lets a user create the internal topics of an application. */
     static Problem allowingInternalTopics(Problem problem, BrokerUser user, String application) {
-        return allowing(problem, user, "Create", "--topic", application + "-", "--resource-pattern-type", "prefixed");
+        return allowing(problem, user, ShellCommand.ALLOW_INTERNAL_TOPICS, application + "-");
     }
 
-    private static Problem allowing(Problem problem, BrokerUser user, String right, String... resource) {
+    private static Problem allowing(Problem problem, BrokerUser user, ShellCommand form, String... others) {
         if (user.usesIam()) {
             return problem;
         }
         String principal = user.name().map(name -> "User:" + name).orElse(ShellCommand.PRINCIPAL);
-        List<String> words = new ArrayList<>(List.of("kafka-acls.sh", "--bootstrap-server", ShellCommand.BROKERS));
-        words.addAll(List.of("--add", "--allow-principal", principal, "--operation", right));
-        words.addAll(List.of(resource));
-        return problem.withCommand(words.toArray(String[]::new));
+        return problem.withCommand(
+                form, Stream.concat(Stream.of(principal), Stream.of(others)).toArray());
     }
 
     private BrokerUser user() {
