@@ -202,6 +202,9 @@ class ManagedClusterIT {
                                 + " segment.ms;",
                         "yes proxy address")
                 .endsWith("exit 0");
+        List<String> ofSidecar = new ArrayList<>(options);
+        ofSidecar.addAll(List.of("--mode", "sidecar"));
+        assertThat(doctor(ofSidecar)).contains("__topoxy_fleet can be created with 25 of 50 partitions");
         try (Admin admin = cluster.admin()) {
             assertThat(admin.listTopics(new ListTopicsOptions().listInternal(true))
                             .names()

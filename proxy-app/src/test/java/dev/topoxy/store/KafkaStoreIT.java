@@ -91,6 +91,23 @@ class KafkaStoreIT {
     }
 
     @Test
+    void a_long_fetch_wait_delays_neither_the_start_with_empty_partitions_nor_new_descriptions() throws Exception {
+        String[] settings = {"partitions", "8", "consumer.fetch.max.wait.ms", "600000"};
+        try (StoreUnderTest one = open("store-waits", settings)) {
+            for (String group : List.of("a", "b", "c")) {
+                one.push(group, FIRST, description("p", 3));
+            }
+            try (StoreUnderTest other = open("store-waits", settings)) {
+                assertThat(other.get("a", FIRST)).isPresent();
+                assertThat(other.groups()).isEqualTo(3);
+
+                one.push("new", FIRST, description("p", 3));
+                Awaitility.await().atMost(TIMEOUT).until(() -> other.knows("new"));
+            }
+        }
+    }
+
+    @Test
     void damaged_unrelated_and_newer_records_do_not_affect_other_records() throws Exception {
         try (StoreUnderTest store = open("store-damaged")) {
             store.push("good", FIRST, description("p", 3));

@@ -180,7 +180,7 @@ class SharedStoreIT {
         var proxied = new ProxiedCluster(KafkaAccess.plain(""));
         proxied.learnId(clusterId);
         Map<String, String> config = Map.of("fleet.topic", "shared-fleet", "bootstrap.servers", cluster.bootstrap());
-        return FleetTopic.open(config, proxied, false, (group, message) -> received.add(group))
+        return FleetTopic.open(config, proxied, false, Duration.ofSeconds(10), (group, message) -> received.add(group))
                 .orElseThrow();
     }
 

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A TCP forwarder that simulates network failures. A failure affects all of its connections. */
 public final class FaultyLink implements AutoCloseable {
@@ -50,6 +53,7 @@ public final class FaultyLink implements AutoCloseable {
     });
     private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
     private final LongAdder forwarded = new LongAdder();
+    private volatile Supplier<Consumer<ByteBuffer>> taps = () -> bytes -> {};
     private volatile Mode toServer = new Clear();
     private volatile Mode toClient = new Clear();
 
@@ -96,6 +100,11 @@ public final class FaultyLink implements AutoCloseable {
         toClient = mode;
     }
 
+    /** Gets a tap for each new connection, even if the server is down, and shows it the bytes of the client. */
+    public void tap(Supplier<Consumer<ByteBuffer>> newTaps) {
+        taps = newTaps;
+    }
+
     /** Resets both sides of all connections and returns the number of connections. */
     public int reset() {
         int count = 0;
@@ -137,6 +146,7 @@ public final class FaultyLink implements AutoCloseable {
     }
 
     private void connect(Socket client) {
+        Consumer<ByteBuffer> tap = taps.get();
         Socket server = new Socket();
         Pair pair = new Pair(client, server);
         try {
@@ -148,11 +158,11 @@ public final class FaultyLink implements AutoCloseable {
             return;
         }
         pairs.add(pair);
-        threads.execute(() -> copy(pair, client, server, true));
-        threads.execute(() -> copy(pair, server, client, false));
+        threads.execute(() -> copy(pair, client, server, true, tap));
+        threads.execute(() -> copy(pair, server, client, false, bytes -> {}));
     }
 
-    private void copy(Pair pair, Socket from, Socket to, boolean fromClient) {
+    private void copy(Pair pair, Socket from, Socket to, boolean fromClient, Consumer<ByteBuffer> tap) {
         byte[] bytes = new byte[64 * 1024];
         long passed = 0;
         try {
@@ -167,6 +177,7 @@ public final class FaultyLink implements AutoCloseable {
                 }
                 passed += count;
                 forwarded.add(count);
+                tap.accept(ByteBuffer.wrap(bytes, 0, count));
                 pass(mode, bytes, count, out);
             }
             if (!((fromClient ? toServer : toClient) instanceof Lost)) {

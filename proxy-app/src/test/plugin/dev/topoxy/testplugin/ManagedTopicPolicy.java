@@ -5,7 +5,10 @@ import java.util.Map;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 
-/** Refuses {@code compression.type} like Confluent Cloud, and {@code segment.ms} like MSK Serverless. */
+/**
+ * Refuses {@code compression.type} like Confluent Cloud, {@code segment.ms} like MSK Serverless, and more than 32
+ * partitions like Event Hubs.
+ */
 public final class ManagedTopicPolicy implements CreateTopicPolicy {
 
     @Override
@@ -18,6 +21,9 @@ public final class ManagedTopicPolicy implements CreateTopicPolicy {
         }
         if (request.configs().containsKey("segment.ms")) {
             throw new PolicyViolationException("Cannot set segment.ms. Allowed are [max.message.bytes, retention.ms].");
+        }
+        if (request.numPartitions() != null && request.numPartitions() > 32) {
+            throw new PolicyViolationException("The number of partitions is too high.");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,7 +56,12 @@ final class SimulatedFleet implements AutoCloseable {
             }
         }
         Collections.shuffle(sidecars, new Random(1));
-        topic = FleetTopic.open(store, new ProxiedCluster(KafkaAccess.plain(broker)), true, new Imitator())
+        topic = FleetTopic.open(
+                        store,
+                        new ProxiedCluster(KafkaAccess.plain(broker)),
+                        true,
+                        TelemetrySettings.DEFAULT_INTERVAL,
+                        new Imitator())
                 .orElseThrow();
     }
 

@@ -39,11 +39,13 @@ final class Doctor {
     private final ClusterConfig cluster;
     private final KafkaAccess access;
     private final boolean hasClients;
+    private final boolean isGateway;
     private final List<Finding> findings = new ArrayList<>();
 
     Doctor(ClusterConfig cluster, Mode mode) {
         this.cluster = cluster;
         this.hasClients = mode != Mode.VIEWER;
+        this.isGateway = mode == Mode.GATEWAY;
         this.access = cluster.access();
     }
 
@@ -156,7 +158,7 @@ final class Doctor {
     private void examineStore() throws InterruptedException {
         Map<String, String> config =
                 kafkaStore().map(TopologyDescriptionSettings::pluginConfig).orElse(Map.of());
-        for (TopicCheck topic : TopicCheck.of(config, access)) {
+        for (TopicCheck topic : TopicCheck.of(config, access, !isGateway)) {
             String subject = topic.isFleetTopic() ? "fleet topic" : "kafka store";
             int colon = topic.text().lastIndexOf(": ");
             findings.add(

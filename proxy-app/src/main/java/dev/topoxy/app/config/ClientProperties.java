@@ -45,6 +45,10 @@ final class ClientProperties {
     /** The proxy detects the formats of files, and negotiates the version of TLS. */
     private static final Set<String> NEEDLESS = Set.of("ssl.keystore.type", "ssl.truststore.type", "ssl.protocol");
 
+    /** Settings that vendors prescribe. They would suit the store, but not each of Topoxy's clients. */
+    private static final List<String> TUNING =
+            List.of("request.timeout.ms", "max.request.size", "connections.max.idle.ms");
+
     private static final Set<String> OBSOLETE_TLS = Set.of("TLSv1", "TLSv1.1");
 
     private final SectionReader upstream;
@@ -63,6 +67,13 @@ final class ClientProperties {
                             new Scalar(scalar.origin(), scalar.text().strip()));
                 }
             });
+        }
+        for (String key : TUNING) {
+            if (has(key)) {
+                warn(
+                        key,
+                        "is ignored here: remove it, and for the kafka store set client." + key + " in plugin.config");
+            }
         }
     }
 
@@ -94,8 +105,9 @@ final class ClientProperties {
             upstream.error(UpstreamSection.COMMAND_CONFIG, String.valueOf(e.getMessage()));
             return;
         }
-        all.keySet().removeIf(key -> !isUsed(key));
-        if (all.isEmpty()) {
+        all.keySet().removeIf(key -> !isUsed(key) && !TUNING.contains(key));
+        if (all.keySet().stream().noneMatch(ClientProperties::isUsed)) {
+            all.clear();
             upstream.error(
                     UpstreamSection.COMMAND_CONFIG,
                     "'" + file + "' has neither bootstrap.servers nor security.protocol: specify a client.properties"

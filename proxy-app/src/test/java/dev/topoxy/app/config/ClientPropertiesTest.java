@@ -145,6 +145,14 @@ class ClientPropertiesTest {
     }
 
     @Test
+    void the_tuning_that_a_vendor_prescribes_causes_a_warning_that_says_where_it_belongs() throws Exception {
+        ProxyConfig config = load(CONFLUENT + "request.timeout.ms=60000\n", "own");
+
+        assertThat(config.warnings()).singleElement().asString().contains("client.request.timeout.ms in plugin.config");
+        assertThat(config.clusters()).isEqualTo(load(CONFLUENT, "own").clusters());
+    }
+
+    @Test
     void clients_get_a_client_certificate_only_on_request() throws Exception {
         assertThat(cluster(AIVEN, "own").access().hasCredentials()).isTrue();
         assertThat(cluster(AIVEN, "own").upstream().tls().orElseThrow().tls().keys())

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.fleet;
 
+import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.Interest;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,14 +17,20 @@ final class Coverage {
     /** Time for which a sidecar reads all summaries after someone has asked for them. */
     static final Duration DEMAND = Duration.ofMinutes(5);
 
-    /** More time without a sign from the reader is a gap. It must be noticed before summaries expire. */
-    private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
+    /**
+     * More time without a sign from the reader is a gap. It must be noticed before summaries expire, although a sign can
+     * rest on a response that is six seconds old.
+     */
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(13);
 
     /** Time that a summary needs from one proxy to another. */
     private static final Duration DELIVERY = Duration.ofSeconds(2);
 
     private final Mode mode;
-    private final Duration interval;
+
+    /** Time within which each proxy's next summary arrives. */
+    private final Duration round;
+
     private final LongSupplier nanoTime;
 
     private Interest receiving = Interest.in(Set.of());
@@ -42,7 +49,8 @@ final class Coverage {
      */
     Coverage(Mode mode, Duration interval, LongSupplier nanoTime) {
         this.mode = mode;
-        this.interval = interval;
+        this.round =
+                interval.plus(DELIVERY).plus(mode == Mode.SIDECAR ? FleetTopic.fetchWait(interval) : Duration.ZERO);
         this.nanoTime = nanoTime;
         askedNanos = nanoTime.getAsLong() - DEMAND.toNanos() - 1;
         confirmedNanos = askedNanos;
@@ -91,7 +99,7 @@ final class Coverage {
             return Optional.of(
                     "The summaries of other proxies do not arrive. If that lasts, see the log for the cause.");
         }
-        if ((all && !receiving.isAll()) || isWithin(all ? allSinceNanos : ownSinceNanos, interval.plus(DELIVERY))) {
+        if ((all && !receiving.isAll()) || isWithin(all ? allSinceNanos : ownSinceNanos, round)) {
             return Optional.of(
                     all && mode == Mode.SIDECAR
                             ? "A sidecar reads about other applications only while someone asks. They appear shortly."

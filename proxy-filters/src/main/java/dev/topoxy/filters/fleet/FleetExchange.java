@@ -113,7 +113,7 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
      */
     public void join(String clusterName, Map<String, ?> storeConfig, ProxiedCluster cluster) {
         fleet.expectOthers();
-        topic = FleetTopic.open(storeConfig, cluster, mode != Mode.GATEWAY, this);
+        topic = FleetTopic.open(storeConfig, cluster, mode != Mode.GATEWAY, fleet.interval(), this);
         topic.ifPresent(opened -> {
             fleet.readWith(coverage);
             ScheduledExecutorService executor =
@@ -241,6 +241,11 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
                 metrics.ifPresent(exchange -> exchange.table().replace(source.groupId(), source.proxy(), Reports.NONE));
             }
         }
+    }
+
+    @Override
+    public void skippedOwn() {
+        fleet.messageReceived();
     }
 
     /** Handles a message that another proxy, or anyone else, has written. */

@@ -52,7 +52,8 @@ class CoverageTest {
 
         sidecar.demandAll();
         assertThat(sidecar.whyIncomplete(true)).get().asString().contains("only while someone asks");
-        read(sidecar, 10);
+        // An interval, and the wait of a fetch.
+        read(sidecar, 14);
         assertThat(sidecar.whyIncomplete(true)).isPresent();
         assertThat(sidecar.whyIncomplete(false)).isEmpty();
         read(sidecar, 3);

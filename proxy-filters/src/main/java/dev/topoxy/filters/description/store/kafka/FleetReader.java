@@ -1,13 +1,13 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -26,7 +26,7 @@ final class FleetReader implements Reader {
 
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration PROGRESS_CHECK = Duration.ofSeconds(5);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(10);
 
     /** A fetch waits for this much until its time is up. Otherwise, each pointer of another group would cost a fetch. */
     private static final int SIDECAR_FETCH_MIN_BYTES = 64 * 1024;
@@ -36,11 +36,15 @@ final class FleetReader implements Reader {
     private final FleetTopic.Receiver receiver;
     private final Consumer<TopicRecord> sink;
     private final KafkaConsumer<String, byte[]> consumer;
+    private final EndOffsets endOffsets;
     private final RecordLookup lookup;
+    private final LongPredicate isOwn;
 
     private Interest interest = Interest.ALL;
-    private boolean usesIndex;
     private boolean hasAdvised;
+
+    /** The offset from which messages are read directly. Earlier ones are only found through their pointers. */
+    private long directFrom = Long.MAX_VALUE;
 
     /** The end of each partition at the last check of the progress. */
     private Map<TopicPartition, Long> ends = Map.of();
@@ -48,16 +52,29 @@ final class FleetReader implements Reader {
     private long assignedNanos = System.nanoTime() - POLL.toNanos();
     private long checkedNanos = System.nanoTime();
 
-    FleetReader(TopicSettings settings, FleetLayout layout, FleetTopic.Receiver receiver, Consumer<TopicRecord> sink) {
+    /**
+     * Creates a reader.
+     *
+     * @param isOwn tells by its offset whether this proxy has sent a message, which is then not worth a lookup
+     */
+    FleetReader(
+            TopicSettings settings,
+            Duration fetchWait,
+            FleetLayout layout,
+            LongPredicate isOwn,
+            FleetTopic.Receiver receiver,
+            Consumer<TopicRecord> sink) {
+        this.isOwn = isOwn;
         this.topic = settings.topic();
         this.layout = layout;
         this.receiver = receiver;
         this.sink = sink;
-        Map<String, Object> client = new HashMap<>(settings.consumer());
+        Map<String, Object> client = settings.waitingConsumer(fetchWait);
         if (!receiver.interest().isAll()) {
             client.putIfAbsent(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, SIDECAR_FETCH_MIN_BYTES);
         }
         consumer = settings.access().create(client, KafkaConsumer::new);
+        endOffsets = new EndOffsets(consumer, topic);
         lookup = new RecordLookup(settings);
     }
 
@@ -97,11 +114,13 @@ final class FleetReader implements Reader {
             List<TopicPartition> added =
                     partitions.stream().filter(each -> !before.contains(each)).toList();
             // Requested before any change. A failure here leaves the state as it was.
-            Map<TopicPartition, Long> starts = consumer.endOffsets(added);
+            Map<TopicPartition, Long> starts = before.isEmpty() ? consumer.endOffsets(added) : lookup.endOffsets(added);
             consumer.assign(partitions);
             starts.forEach(consumer::seek);
+            directFrom = indexed
+                    ? Long.MAX_VALUE
+                    : starts.getOrDefault(new TopicPartition(topic, FleetLayout.MESSAGES), directFrom);
         }
-        usesIndex = indexed;
         if (before.isEmpty() || !next.equals(interest)) {
             interest = next;
             receiver.receiving(interest);
@@ -113,7 +132,7 @@ final class FleetReader implements Reader {
         Set<TopicPartition> partitions = consumer.assignment();
         boolean keepsUp = partitions.stream().allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
         // A poll would not fail if the brokers cannot be reached.
-        ends = consumer.endOffsets(partitions);
+        ends = endOffsets.current(PROGRESS_TIMEOUT);
         if (keepsUp) {
             receiver.receiving(interest);
         }
@@ -131,7 +150,9 @@ final class FleetReader implements Reader {
         OptionalLong target = FleetLayout.target(record);
         if (target.isEmpty()) {
             sink.accept(TopicRecord.of(record));
-        } else if (usesIndex) {
+        } else if (isOwn.test(target.getAsLong())) {
+            receiver.skippedOwn();
+        } else if (target.getAsLong() < directFrom) {
             Optional<TopicRecord> message = lookup.follow(FleetLayout.MESSAGES, target.getAsLong());
             message.filter(found -> found.key().equals(groupId)).ifPresent(sink);
         }
@@ -156,10 +177,11 @@ final class FleetReader implements Reader {
         consumer.wakeup();
     }
 
+    /** Does not wait for the fetch in progress. */
     @Override
     public void close() {
         try {
-            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
         } finally {
             lookup.close();
         }

@@ -3,10 +3,13 @@ package dev.topoxy.filters.description.store.kafka;
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.slf4j.LoggerFactory;
@@ -14,18 +17,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Messages between the proxies that use the same {@code kafka} store. They go through a topic that keeps them only for
  * a short time, and whose partitions {@link FleetLayout} explains. A proxy receives the messages that are sent while it
- * has an interest in their group, including its own, unless they name another cluster. Only one thread may send.
+ * has an interest in their group, unless they name another cluster. It may also receive its own. Only one thread may
+ * send.
  */
 public final class FleetTopic implements AutoCloseable {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FleetTopic.class), Duration.ofMinutes(1));
 
+    private static final Duration MAX_FETCH_WAIT = Duration.ofSeconds(4);
+
     /** Receives messages. One thread calls all methods, which must not throw exceptions. */
     public interface Receiver {
 
         /** Handles a message about a group. It may contain anything. */
         void receive(String groupId, byte[] message);
+
+        /** Notes that a pointer to a message of this proxy has arrived. The message is not fetched for it. */
+        default void skippedOwn() {}
 
         /** Returns the groups to read from now on. Called about once per second. */
         default Interest interest() {
@@ -44,12 +53,19 @@ public final class FleetTopic implements AutoCloseable {
     /** Offsets of the messages since the last flush, as records without values. */
     private final List<CompletableFuture<TopicRecord>> unindexed = new ArrayList<>();
 
-    private FleetTopic(TopicSettings settings, ProxiedCluster cluster, Receiver receiver) {
+    /** Offsets of the messages of the last flush. */
+    private final Set<Long> indexed = ConcurrentHashMap.newKeySet();
+
+    private FleetTopic(TopicSettings settings, ProxiedCluster cluster, Duration interval, Receiver receiver) {
         this.cluster = cluster;
         this.receiver = receiver;
         // Pointers can lead to messages out of order, so the reader bypasses the positions of the topic.
         topic = new SharedTopic(
-                settings, cluster, this::pass, unused -> new FleetReader(settings, layout, receiver, this::pass));
+                settings,
+                cluster,
+                this::pass,
+                unused -> new FleetReader(
+                        settings, fetchWait(interval), layout, indexed::contains, receiver, this::pass));
     }
 
     /**
@@ -57,12 +73,25 @@ public final class FleetTopic implements AutoCloseable {
      *
      * @param storeConfig settings of the store
      * @param forSidecars whether a new topic gets an index, unless the settings have a number of partitions
+     * @param interval time between two messages of a proxy about a group
      * @return the topic, or empty if the settings disable it
      */
     public static Optional<FleetTopic> open(
-            Map<String, ?> storeConfig, ProxiedCluster cluster, boolean forSidecars, Receiver receiver) {
+            Map<String, ?> storeConfig,
+            ProxiedCluster cluster,
+            boolean forSidecars,
+            Duration interval,
+            Receiver receiver) {
         return TopicSettings.fleet(storeConfig, cluster.access(), forSidecars)
-                .map(settings -> new FleetTopic(settings, cluster, receiver));
+                .map(settings -> new FleetTopic(settings, cluster, interval, receiver));
+    }
+
+    /**
+     * Returns how long a fetch waits. A proxy that starts with an interest in all groups gets a message at once. Others
+     * get the messages of this time together.
+     */
+    public static Duration fetchWait(Duration interval) {
+        return Collections.min(List.of(MAX_FETCH_WAIT, interval.dividedBy(2)));
     }
 
     private void pass(TopicRecord record) {
@@ -92,6 +121,7 @@ public final class FleetTopic implements AutoCloseable {
 
     /** Waits until the brokers have the messages, and sends their pointers. Blocks up to the timeouts of the producer. */
     public void flush() throws InterruptedException {
+        indexed.clear();
         try {
             for (CompletableFuture<TopicRecord> sent : unindexed) {
                 if (!index(sent)) {
@@ -107,6 +137,7 @@ public final class FleetTopic implements AutoCloseable {
     private boolean index(CompletableFuture<TopicRecord> sent) throws InterruptedException {
         try {
             TopicRecord message = sent.get();
+            indexed.add(message.offset());
             int partition = layout.indexOf(message.key());
             return partition == FleetLayout.MESSAGES
                     || !write(FleetLayout.pointer(topic.name(), partition, message))

@@ -1,12 +1,14 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -47,6 +49,23 @@ final class RecordLookup implements TopicDocuments.Records {
     }
 
     private Optional<TopicRecord> lookUp(int partition, long offset, boolean dropsFetch) {
+        return withConsumer(from -> {
+            try {
+                return read(from, new TopicPartition(settings.topic(), partition), offset);
+            } finally {
+                if (dropsFetch) {
+                    from.unsubscribe();
+                }
+            }
+        });
+    }
+
+    /** Returns the ends of partitions. Unlike in a {@link Reader}, the request never waits behind a long fetch. */
+    Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return withConsumer(from -> from.endOffsets(partitions));
+    }
+
+    private <T> T withConsumer(Function<KafkaConsumer<String, byte[]>, T> action) {
         try {
             if (!lock.tryLock(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw timedOut();
@@ -55,15 +74,12 @@ final class RecordLookup implements TopicDocuments.Records {
             throw new InterruptException(e);
         }
         try {
-            return read(consumer(), new TopicPartition(settings.topic(), partition), offset);
+            return action.apply(consumer());
         } catch (AuthenticationException e) {
             // Only a new consumer reads changed key files.
             closeConsumer();
             throw e;
         } finally {
-            if (dropsFetch && consumer != null) {
-                consumer.unsubscribe();
-            }
             lock.unlock();
         }
     }
@@ -99,6 +115,7 @@ final class RecordLookup implements TopicDocuments.Records {
             lookup.computeIfPresent(ConsumerConfig.CLIENT_ID_CONFIG, (name, id) -> id + "-lookup");
             // A broker always returns at least one batch, however low the limit is. This limit prevents more than one.
             lookup.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 1);
+            lookup.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, TopicSettings.QUIET_METADATA_AGE_MS);
             consumer = settings.access().create(lookup, KafkaConsumer::new);
         }
         return consumer;

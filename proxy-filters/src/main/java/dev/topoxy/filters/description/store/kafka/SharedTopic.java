@@ -31,19 +31,20 @@ import org.slf4j.LoggerFactory;
  */
 final class SharedTopic implements AutoCloseable {
 
-    private static final Backoff RETRY_BACKOFF = Backoff.of(250, 5_000, 0);
+    /** For setting up the topic and for checking it. After a failure, both need a new admin client. */
+    private static final Backoff SETUP_BACKOFF = Backoff.of(250, 30_000, 0.2);
 
-    /** Time until the topic is checked again if only an operator can make it usable. */
-    private static final long UNUSABLE_PAUSE_MS = 30_000;
+    /** For a failed poll. The consumer has a backoff of its own for connections. */
+    private static final Backoff POLL_BACKOFF = Backoff.of(250, 5_000, 0.2);
+
+    /** For problems that only an operator can solve, such as a rejected login. */
+    private static final Backoff UNUSABLE_BACKOFF = Backoff.of(15_000, 120_000, 0.2);
 
     private static final long CLUSTER_ID_PAUSE_MS = 100;
-    private static final long CLUSTER_ID_RETRY_MS = 30_000;
     private static final long READ_BACK_MS = 1_000;
     private static final int COMPLETION_THREADS = 2;
-    /** How often to check whether the topic was deleted or replaced. */
+    /** How often to check whether a compacted topic was replaced by another one with the same name. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** How often to check after a failure. */
-    private static final long EARLY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Logger log = LoggerFactory.getLogger(SharedTopic.class);
 
@@ -51,6 +52,7 @@ final class SharedTopic implements AutoCloseable {
     private final ProxiedCluster cluster;
     private final Sink sink;
     private final Supplier<Reader> readers;
+    private final TopicSetup setup;
     private final TopicWriter writer;
     private final ReadPositions positions = new ReadPositions();
     private final ReadingLag lag = new ReadingLag(System::nanoTime);
@@ -114,6 +116,7 @@ final class SharedTopic implements AutoCloseable {
         this.settings = settings;
         this.sink = sink;
         this.warnings = new RateLimitedLog(log, settings.purpose().warningInterval());
+        this.setup = new TopicSetup(settings);
         this.writer = new TopicWriter(settings);
         this.thread = new Thread(this::run, "topology-topic");
         thread.setDaemon(true);
@@ -208,12 +211,13 @@ final class SharedTopic implements AutoCloseable {
     }
 
     private void run() {
-        int attempt = 0;
+        var retries = new Retries(SETUP_BACKOFF, System::nanoTime);
+        var refusals = new Retries(UNUSABLE_BACKOFF, System::nanoTime);
         Optional<Uuid> before = Optional.empty();
         boolean truncated = false;
         while (!isClosed()) {
-            try {
-                Uuid id = TopicSetup.ensure(settings, cluster);
+            try (setup) {
+                Uuid id = setup.ensure(cluster);
                 usable.complete(null);
                 awaitClusterId();
                 if (truncated || (before.isPresent() && !before.get().equals(id))) {
@@ -223,11 +227,10 @@ final class SharedTopic implements AutoCloseable {
                 truncated = false;
                 before = Optional.of(id);
                 follow(id);
-                attempt = 0;
             } catch (TopicUnusableException e) {
                 usable.completeExceptionally(e);
                 warn(e);
-                pause(UNUSABLE_PAUSE_MS);
+                pause(refusals.failed());
                 continue;
             } catch (OffsetOutOfRangeException e) {
                 // For example after an unclean leader election. New records can have the offsets of lost ones.
@@ -238,11 +241,13 @@ final class SharedTopic implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             }
-            pause(RETRY_BACKOFF.delayMs(attempt++));
+            pause(retries.failed());
         }
     }
 
     private void awaitClusterId() {
+        var retries = new Retries(UNUSABLE_BACKOFF, System::nanoTime);
+        long askAtMs = retries.failed();
         for (long waitedMs = 0; cluster.id().isEmpty() && !isClosed(); waitedMs += CLUSTER_ID_PAUSE_MS) {
             if (waitedMs > settings.startTimeoutMs()) {
                 warnings.warn(
@@ -253,8 +258,9 @@ final class SharedTopic implements AutoCloseable {
                         settings.topic(),
                         TopicSettings.CLUSTER_ID);
             }
-            if (waitedMs > 0 && waitedMs % CLUSTER_ID_RETRY_MS == 0) {
+            if (waitedMs >= askAtMs) {
                 cluster.askAgain();
+                askAtMs = waitedMs + retries.failed();
             }
             pause(CLUSTER_ID_PAUSE_MS);
         }
@@ -270,15 +276,21 @@ final class SharedTopic implements AutoCloseable {
     private void follow(Uuid id) throws InterruptedException {
         long start = System.nanoTime();
         long checkedAt = start;
+        var checks = new Retries(SETUP_BACKOFF, System::nanoTime);
+        var polls = new Retries(POLL_BACKOFF, System::nanoTime);
         boolean readAll = false;
+        releaseAdminUnlessWatching();
         try (Reader opened = readers.get()) {
             reader = opened;
             while (!isClosed()) {
-                long unchecked = System.nanoTime() - checkedAt;
-                if (unchecked > CHECK_NANOS || (failed && unchecked > EARLY_CHECK_NANOS)) {
+                if ((failed && checks.isDue()) || (isWatching() && System.nanoTime() - checkedAt > CHECK_NANOS)) {
+                    boolean afterFailure = failed;
                     failed = false;
                     if (isGone(id)) {
                         return;
+                    }
+                    if (afterFailure) {
+                        checks.failed();
                     }
                     checkedAt = System.nanoTime();
                     if (readAll && sink.shouldReread()) {
@@ -303,18 +315,38 @@ final class SharedTopic implements AutoCloseable {
                 } catch (OffsetOutOfRangeException | AuthenticationException e) {
                     throw e;
                 } catch (KafkaException e) {
-                    failed = true;
+                    // Brokers that do not respond would not answer a check either.
+                    if (!(e instanceof org.apache.kafka.common.errors.TimeoutException)) {
+                        failed = true;
+                    }
                     warn(e);
-                    pause(RETRY_BACKOFF.initialMs());
+                    pause(polls.failed());
                 }
             }
         }
     }
 
+    /**
+     * Returns whether the topic is checked regularly. A consumer notices that its topic is missing, but not always that
+     * it was replaced. That only matters if old records are still needed.
+     */
+    private boolean isWatching() {
+        return settings.purpose().retention().isEmpty();
+    }
+
+    private void releaseAdminUnlessWatching() {
+        if (!isWatching()) {
+            setup.close();
+        }
+    }
+
     private boolean isGone(Uuid id) throws InterruptedException {
         try {
-            return !TopicSetup.exists(settings, id);
+            boolean exists = setup.exists(id);
+            releaseAdminUnlessWatching();
+            return !exists;
         } catch (TopicUnusableException | ExecutionException | KafkaException e) {
+            setup.close();
             warn(e);
             return false;
         }

@@ -15,11 +15,15 @@ import org.apache.kafka.common.KafkaException;
  */
 public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
 
-    /** Checks the topics of a store with these settings. Blocks, and changes nothing in the cluster. */
-    public static List<TopicCheck> of(Map<String, String> storeConfig, KafkaAccess cluster)
+    /**
+     * Checks the topics of a store with these settings. Blocks, and changes nothing in the cluster.
+     *
+     * @param forSidecars as for {@link FleetTopic#open}
+     */
+    public static List<TopicCheck> of(Map<String, String> storeConfig, KafkaAccess cluster, boolean forSidecars)
             throws InterruptedException {
         List<TopicSettings> topics = new ArrayList<>(List.of(TopicSettings.of(storeConfig, cluster)));
-        TopicSettings.fleet(storeConfig, cluster, false).ifPresent(topics::add);
+        TopicSettings.fleet(storeConfig, cluster, forSidecars).ifPresent(topics::add);
         List<TopicCheck> checks = new ArrayList<>();
         for (TopicSettings topic : topics) {
             checks.add(of(topic));
@@ -29,8 +33,8 @@ public record TopicCheck(boolean isFleetTopic, boolean isUsable, String text) {
 
     private static TopicCheck of(TopicSettings topic) throws InterruptedException {
         boolean isFleetTopic = topic.purpose() == TopicSettings.Purpose.FLEET;
-        try {
-            return new TopicCheck(isFleetTopic, true, TopicSetup.rehearse(topic));
+        try (var setup = new TopicSetup(topic)) {
+            return new TopicCheck(isFleetTopic, true, setup.rehearse());
         } catch (TopicUnusableException e) {
             return new TopicCheck(isFleetTopic, false, String.valueOf(e.getMessage()));
         } catch (ExecutionException | KafkaException e) {

@@ -27,11 +27,13 @@ final class TopicReader implements Reader {
     /** Same duration as a poll without new records. */
     private static final Duration LAG_TIMEOUT = POLL;
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /** A broker ends the wait as soon as it has a record. No longer than the interval of {@link ReadingLag}. */
+    private static final Duration FETCH_WAIT = Duration.ofSeconds(5);
 
     private final String topic;
 
     private final KafkaConsumer<String, byte[]> consumer;
+    private final EndOffsets endOffsets;
     private final Consumer<TopicRecord> sink;
 
     /** Partitions with a backlog, and the end offset that each had when it was first seen. */
@@ -43,7 +45,8 @@ final class TopicReader implements Reader {
     TopicReader(TopicSettings settings, Consumer<TopicRecord> sink) {
         this.topic = settings.topic();
 
-        this.consumer = settings.access().create(settings.consumer(), KafkaConsumer::new);
+        this.consumer = settings.access().create(settings.waitingConsumer(FETCH_WAIT), KafkaConsumer::new);
+        this.endOffsets = new EndOffsets(consumer, topic);
         this.sink = sink;
     }
 
@@ -51,15 +54,22 @@ final class TopicReader implements Reader {
     @Override
     public boolean poll() {
         assignNewPartitions();
+        Duration timeout = unread.isEmpty() ? POLL : FIRST_POLLS;
+        // A fetch of only an empty partition would hold up the backlog of the next one.
+        forgetReadBacklogs();
         readOneByOne();
-        for (ConsumerRecord<String, byte[]> record : consumer.poll(unread.isEmpty() ? POLL : FIRST_POLLS)) {
+        for (ConsumerRecord<String, byte[]> record : consumer.poll(timeout)) {
             // A record without a key belongs to no group.
             if (record.key() != null) {
                 pass(record);
             }
         }
-        unread.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+        forgetReadBacklogs();
         return unread.isEmpty();
+    }
+
+    private void forgetReadBacklogs() {
+        unread.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
     private void pass(ConsumerRecord<String, byte[]> record) {
@@ -121,7 +131,7 @@ final class TopicReader implements Reader {
     @Override
     public OptionalLong unread() {
         try {
-            Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment(), LAG_TIMEOUT);
+            Map<TopicPartition, Long> ends = endOffsets.current(LAG_TIMEOUT);
             long unread = 0;
             for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
                 unread += Math.max(0, end.getValue() - consumer.position(end.getKey(), LAG_TIMEOUT));
@@ -137,8 +147,9 @@ final class TopicReader implements Reader {
         consumer.wakeup();
     }
 
+    /** Does not wait for the fetch in progress. */
     @Override
     public void close() {
-        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+        consumer.close(CloseOptions.timeout(Duration.ZERO));
     }
 }

@@ -64,12 +64,17 @@ record TopicRequest(Map<String, String> configs, Optional<Short> replicas, int p
         if (partitions > 1
                 && named.isEmpty()
                 && (text.contains("partition") || (left.isEmpty() && replicas.isPresent()))) {
-            return Optional.of(new TopicRequest(configs, replicas, partitions / 2));
+            return withFewerPartitions();
         }
         if (replicas.isEmpty() && named.isEmpty() && (text.contains("replica") || left.isEmpty())) {
             return Optional.of(new TopicRequest(configs, Optional.of(USUAL_REPLICAS), partitions));
         }
         return named.or(() -> left.stream().findFirst()).map(this::without);
+    }
+
+    /** Returns the request with half of the partitions, or empty if it has only one. */
+    Optional<TopicRequest> withFewerPartitions() {
+        return partitions > 1 ? Optional.of(new TopicRequest(configs, replicas, partitions / 2)) : Optional.empty();
     }
 
     private TopicRequest without(String setting) {

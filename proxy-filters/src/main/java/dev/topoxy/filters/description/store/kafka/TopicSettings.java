@@ -75,6 +75,9 @@ record TopicSettings(
     /** With 200 applications, a sidecar then reads the pointers of four others. */
     static final int PARTITIONS_FOR_SIDECARS = 50;
 
+    /** The age of metadata for clients that need not notice new partitions soon. */
+    static final int QUIET_METADATA_AGE_MS = 180_000;
+
     /** What a topic contains. Decides how it is created and read. */
     enum Purpose {
         DESCRIPTIONS(TOPIC, "topology descriptions", TopicConfig.CLEANUP_POLICY_COMPACT, Duration.ofMinutes(1)),
@@ -123,6 +126,7 @@ record TopicSettings(
     }
 
     private static final String BOOTSTRAP_SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+    private static final String REQUEST_TIMEOUT = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
 
     private static final ConfigDef DEFINITION = HistoryStore.configDef()
             .define(
@@ -229,7 +233,13 @@ record TopicSettings(
         common.put(CommonClientConfigs.CLIENT_ID_CONFIG, "topoxy-store-" + UUID.randomUUID());
         // Limits how often the clients reconnect to a broker that is down, and how often they log it.
         common.put(CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG, 250);
-        common.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 2_000);
+        common.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 10_000);
+        // Limits how often they ask for metadata while a partition has no leader.
+        common.put(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG, 3_000);
+        // Azure silently drops connections that are idle for four minutes. Asking for metadata keeps them open.
+        common.put(CommonClientConfigs.METADATA_MAX_AGE_CONFIG, QUIET_METADATA_AGE_MS);
+        common.put(CommonClientConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG, 220_000);
+        common.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
         common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
         common.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, 5_000);
         Map<String, Object> admin = adminSettings(config, common);
@@ -263,6 +273,9 @@ record TopicSettings(
             return Optional.empty();
         }
         TopicSettings store = of(configs, cluster);
+        // A round has one message per group, so their order does not matter.
+        Map<String, Object> producer = new HashMap<>(store.producer);
+        producer.remove(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION);
         return Optional.of(new TopicSettings(
                 Purpose.FLEET,
                 name,
@@ -274,8 +287,30 @@ record TopicSettings(
                 store.clusterId,
                 store.access,
                 store.admin,
-                store.producer,
+                producer,
                 store.consumer));
+    }
+
+    /**
+     * Returns the settings of a consumer whose fetches wait long for new records. A broker handles the requests of a
+     * connection one by one, so all timeouts grow by that time.
+     */
+    Map<String, Object> waitingConsumer(Duration fetchWait) {
+        Map<String, Object> settings = new HashMap<>(consumer);
+        settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Math.toIntExact(fetchWait.toMillis()));
+        long waitMs = millis(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG);
+        for (String timeout : List.of(REQUEST_TIMEOUT, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG)) {
+            settings.put(timeout, toInt(millis(settings, timeout) + waitMs));
+        }
+        return settings;
+    }
+
+    private static long millis(Map<String, Object> settings, String name) {
+        return (Long) ConfigDef.parseType(name, String.valueOf(settings.get(name)), ConfigDef.Type.LONG);
+    }
+
+    private static int toInt(long millis) {
+        return (int) Math.min(Integer.MAX_VALUE, millis);
     }
 
     /** Returns whether the settings name other brokers, or any TLS or login. The cluster's credentials then stay out. */
@@ -313,8 +348,8 @@ record TopicSettings(
     private static Map<String, Object> adminSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
-        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
         addUserSettings(settings, config, ADMIN);
+        allowTwoRequests(settings, AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
         return settings;
     }
 
@@ -324,14 +359,17 @@ record TopicSettings(
         // timeout.
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 3_000);
         settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 2_500);
-        settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 5_000);
         settings.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         // The topic limits the size of descriptions, not the producer.
         settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 64 * 1024 * 1024);
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, 64L * 1024 * 1024);
+        // Idempotence needs a further permission on some services. A duplicate is merged like a concurrent write.
+        settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, false);
         addUserSettings(settings, config, PRODUCER);
+        allowTwoRequests(settings, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 5_000);
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
-        settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
+        // Otherwise a retry could put an older record after a newer one.
+        settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
         settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
         settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         return settings;
@@ -340,13 +378,13 @@ record TopicSettings(
     private static Map<String, Object> consumerSettings(AbstractConfig config, Map<String, Object> common) {
         Map<String, Object> settings = new HashMap<>(common);
         settings.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
-        settings.put(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
         settings.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 30_000);
         // The consumer keeps a whole fetch in memory, and the heap may be small. A larger record arrives alone in its
         // fetch.
         settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 512 * 1024);
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 512 * 1024);
         addUserSettings(settings, config, CONSUMER);
+        allowTwoRequests(settings, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
         // Otherwise the consumer fetches more while the last records are still being processed.
         settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
         // Otherwise the consumer would continue silently after the topic has lost records.
@@ -357,6 +395,11 @@ record TopicSettings(
         settings.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         settings.remove(ConsumerConfig.GROUP_ID_CONFIG);
         return settings;
+    }
+
+    /** Sets the default for the timeout of a whole call. Kafka rejects one that is below the timeout of a request. */
+    private static void allowTwoRequests(Map<String, Object> settings, String timeout, int minMs) {
+        settings.putIfAbsent(timeout, toInt(Math.max(minMs, 2 * millis(settings, REQUEST_TIMEOUT))));
     }
 
     private static void addUserSettings(Map<String, Object> settings, AbstractConfig config, String prefix) {

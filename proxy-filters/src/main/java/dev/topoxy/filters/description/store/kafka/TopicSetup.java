@@ -22,30 +22,41 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Ensures that the topic exists, has the required cleanup policy and can be accessed, before it is read or written.
- * Each method uses a new admin client.
+ * Not thread-safe.
+ *
+ * <p>The admin client is created when it is needed, and kept until {@link #close}. Close it after a failure: it would
+ * keep reconnecting, and only a new one reads changed key files.
  */
 final class TopicSetup implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TopicSetup.class);
 
-    private static final Set<Class<?>> REFUSALS =
-            Set.of(PolicyViolationException.class, InvalidConfigurationException.class, InvalidRequestException.class);
+    /** Errors of CreateTopics that the same request would get again, but another one might not. */
+    private static final Set<Class<?>> REFUSALS = Set.of(
+            PolicyViolationException.class,
+            InvalidConfigurationException.class,
+            InvalidRequestException.class,
+            InvalidPartitionsException.class,
+            UnsupportedVersionException.class);
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Admin admin;
     private final TopicSettings settings;
+    private @Nullable Admin admin;
 
     private record Created(CreateTopicsResult result, int partitions, List<String> givenUp) {
         String compromise() {
@@ -53,13 +64,20 @@ final class TopicSetup implements AutoCloseable {
         }
     }
 
-    private TopicSetup(TopicSettings settings) {
-        this(settings.access().admin(settings.admin()), settings);
+    TopicSetup(TopicSettings settings) {
+        this.settings = settings;
     }
 
     TopicSetup(Admin admin, TopicSettings settings) {
         this.admin = admin;
         this.settings = settings;
+    }
+
+    private Admin admin() {
+        if (admin == null) {
+            admin = settings.access().admin(settings.admin());
+        }
+        return admin;
     }
 
     /**
@@ -69,37 +87,38 @@ final class TopicSetup implements AutoCloseable {
      * @return the id of the topic, which changes if the topic is deleted and created again
      * @throws ExecutionException if the cluster currently cannot be reached; a retry may succeed
      */
-    static Uuid ensure(TopicSettings settings, ProxiedCluster cluster)
-            throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (var setup = new TopicSetup(settings)) {
-            Uuid topicId = setup.ensure();
-            if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
-                Optional.ofNullable(setup.admin.describeCluster().clusterId().get())
-                        .ifPresent(cluster::setId);
-            }
-            return topicId;
+    Uuid ensure(ProxiedCluster cluster) throws TopicUnusableException, ExecutionException, InterruptedException {
+        Uuid topicId = ensure();
+        if (settings.isInProxiedCluster() && settings.clusterId().isEmpty()) {
+            Optional.ofNullable(admin().describeCluster().clusterId().get()).ifPresent(cluster::setId);
         }
+        return topicId;
     }
 
     /** Does what {@link #ensure} does, but only validates a creation. Returns what it found, for the user. */
-    static String rehearse(TopicSettings settings)
-            throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (var setup = new TopicSetup(settings)) {
-            if (setup.findUsable().isPresent()) {
-                return setup.name() + " can be read and written";
-            }
-            Created created = setup.negotiate(new CreateTopicsOptions().validateOnly(true));
-            return setup.name() + " can be created" + created.compromise()
+    String rehearse() throws TopicUnusableException, ExecutionException, InterruptedException {
+        if (findUsable().isPresent()) {
+            return name() + " can be read and written";
+        }
+        try {
+            Created created = negotiate(new CreateTopicsOptions().validateOnly(true));
+            String fewer = created.partitions() < settings.partitions()
+                    ? " with " + created.partitions() + " of " + settings.partitions() + " partitions"
+                    : "";
+            return name() + " can be created" + fewer + created.compromise()
                     + "; Read and Write cannot be checked until it exists";
+        } catch (ExecutionException e) {
+            // A proxy retries this error, because more brokers may be about to start.
+            if (e.getCause() instanceof InvalidReplicationFactorException tooFewBrokers) {
+                throw refused(tooFewBrokers);
+            }
+            throw e;
         }
     }
 
     /** Returns whether the topic exists and has the given id. Blocks like {@link #ensure}. */
-    static boolean exists(TopicSettings settings, Uuid id)
-            throws TopicUnusableException, ExecutionException, InterruptedException {
-        try (var setup = new TopicSetup(settings)) {
-            return setup.describe().filter(topic -> topic.topicId().equals(id)).isPresent();
-        }
+    boolean exists(Uuid id) throws TopicUnusableException, ExecutionException, InterruptedException {
+        return describe().filter(topic -> topic.topicId().equals(id)).isPresent();
     }
 
     /** Returns {@code max.message.bytes} of the topic, for use in a message. Does not block. */
@@ -145,7 +164,7 @@ final class TopicSetup implements AutoCloseable {
     private Optional<TopicDescription> describe()
             throws TopicUnusableException, ExecutionException, InterruptedException {
         try {
-            return Optional.ofNullable(admin.describeTopics(
+            return Optional.ofNullable(admin().describeTopics(
                             List.of(settings.topic()), new DescribeTopicsOptions().includeAuthorizedOperations(true))
                     .allTopicNames()
                     .get()
@@ -160,9 +179,8 @@ final class TopicSetup implements AutoCloseable {
                                 + " Write on the topic, and Create if the topic does not exist",
                         e.getCause());
             }
-            if (e.getCause() instanceof InvalidTopicException) {
-                throw new TopicUnusableException(
-                        name() + " has an invalid name: use up to 249 letters, digits, '.', '_' and '-'", e.getCause());
+            if (e.getCause() instanceof InvalidTopicException invalid) {
+                throw invalidName(invalid);
             }
             throw e;
         }
@@ -186,7 +204,8 @@ final class TopicSetup implements AutoCloseable {
         String policy;
         String compression;
         try {
-            Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+            Config config =
+                    admin().describeConfigs(List.of(resource)).all().get().get(resource);
             policy = value(config, TopicConfig.CLEANUP_POLICY_CONFIG);
             compression = value(config, TopicConfig.COMPRESSION_TYPE_CONFIG);
         } catch (ExecutionException e) {
@@ -244,7 +263,7 @@ final class TopicSetup implements AutoCloseable {
         TopicRequest request = preferred;
         Throwable refusal = null;
         while (true) {
-            CreateTopicsResult result = admin.createTopics(List.of(request.toTopic(settings)), options);
+            CreateTopicsResult result = admin().createTopics(List.of(request.toTopic(settings)), options);
             try {
                 result.all().get();
                 return new Created(result, request.partitions(), request.givenUp(preferred));
@@ -258,6 +277,9 @@ final class TopicSetup implements AutoCloseable {
                                     + settings.purpose().cleanupPolicy(),
                             cause);
                 }
+                if (cause instanceof InvalidTopicException invalid) {
+                    throw invalidName(invalid);
+                }
                 if (cause instanceof InvalidReplicationFactorException && refusal != null) {
                     // More replicas were only a guess.
                     throw refused(refusal);
@@ -266,7 +288,10 @@ final class TopicSetup implements AutoCloseable {
                     throw e;
                 }
                 refusal = cause;
-                request = request.after(String.valueOf(cause.getMessage())).orElseThrow(() -> refused(cause));
+                Optional<TopicRequest> next = cause instanceof InvalidPartitionsException
+                        ? request.withFewerPartitions()
+                        : request.after(String.valueOf(cause.getMessage()));
+                request = next.orElseThrow(() -> refused(cause));
             }
         }
     }
@@ -276,12 +301,20 @@ final class TopicSetup implements AutoCloseable {
         return REFUSALS.contains(failure.getClass());
     }
 
+    private TopicUnusableException invalidName(InvalidTopicException cause) {
+        return new TopicUnusableException(
+                name() + " has an invalid name (" + cause.getMessage() + "): set "
+                        + settings.purpose().setting()
+                        + " to up to 249 letters, digits, '.', '_' and '-'; some services need a letter first",
+                cause);
+    }
+
     private TopicUnusableException refused(Throwable cause) {
         return new TopicUnusableException(
                 name() + " does not exist and the cluster refuses to create it (" + cause.getMessage()
                         + "): create it with cleanup.policy="
                         + settings.purpose().cleanupPolicy()
-                        + ", or change partitions or replication.factor",
+                        + ", or change its name, partitions or replication.factor",
                 cause);
     }
 
@@ -289,9 +322,12 @@ final class TopicSetup implements AutoCloseable {
         return "topic " + settings.topic();
     }
 
-    /** Abandons the call that an interrupted thread has left behind. */
+    /** Closes the admin client, and abandons the call that an interrupted thread has left behind. */
     @Override
     public void close() {
-        admin.close(Duration.ZERO);
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+            admin = null;
+        }
     }
 }

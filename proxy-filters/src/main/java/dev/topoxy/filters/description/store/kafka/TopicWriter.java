@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.filters.support.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +9,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes records that all in-sync replicas must acknowledge. Replaces the producer after errors that are neither
  * retriable nor caused by the record size, because a producer cannot recover from some of them, such as a failed
- * authentication. Thread-safe.
+ * authentication. After a rejected login or a missing permission, writes fail at once for a while. Thread-safe.
  */
 final class TopicWriter implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final TopicSettings settings;
+    private final Retries retries = new Retries(Backoff.of(250, 60_000, 0.2), System::nanoTime);
+    private @Nullable RuntimeException rejection;
     private @Nullable Producer<String, byte[]> current;
     private boolean closed;
 
@@ -56,7 +61,7 @@ final class TopicWriter implements AutoCloseable {
     private void replaceIfBroken(Producer<String, byte[]> producer, Throwable failure) {
         if (!(failure instanceof RetriableException)
                 && !(failure instanceof RecordTooLargeException)
-                && forget(producer)) {
+                && forget(producer, failure)) {
             // Runs on another thread, because a producer must not be closed on its callback thread.
             CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> producer.close(CLOSE_TIMEOUT));
         }
@@ -67,16 +72,23 @@ final class TopicWriter implements AutoCloseable {
             throw new IllegalStateException("closed");
         }
         if (current == null) {
+            if (rejection != null && !retries.isDue()) {
+                throw rejection;
+            }
             current = settings.access().create(settings.producer(), KafkaProducer::new);
         }
         return current;
     }
 
-    private synchronized boolean forget(Producer<String, byte[]> producer) {
+    private synchronized boolean forget(Producer<String, byte[]> producer, Throwable failure) {
         if (current != producer) {
             return false;
         }
         current = null;
+        if (failure instanceof AuthenticationException || failure instanceof AuthorizationException) {
+            rejection = (RuntimeException) failure;
+            retries.failed();
+        }
         return true;
     }
 

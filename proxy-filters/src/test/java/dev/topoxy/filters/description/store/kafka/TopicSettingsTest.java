@@ -6,7 +6,9 @@ import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
+import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,5 +34,32 @@ class TopicSettingsTest {
         Map<String, Object> client = settings.access().create(settings.consumer(), all -> all);
 
         assertThat(client.containsKey("sasl.jaas.config")).isEqualTo(usesCredentials);
+    }
+
+    @Test
+    void the_producer_keeps_the_order_without_idempotence_unless_the_user_enables_it() {
+        assertThat(TopicSettings.of(Map.of(), CLUSTER).producer())
+                .containsEntry("enable.idempotence", false)
+                .containsEntry("max.in.flight.requests.per.connection", 1);
+        assertThat(TopicSettings.of(Map.of("producer.enable.idempotence", "true"), CLUSTER)
+                        .producer())
+                .containsEntry("enable.idempotence", "true");
+    }
+
+    @Test
+    void a_longer_request_timeout_raises_the_timeouts_that_must_not_be_below_it() {
+        TopicSettings settings = TopicSettings.of(Map.of("client.request.timeout.ms", "30000"), CLUSTER);
+
+        assertThat(settings.producer()).containsEntry("delivery.timeout.ms", 60_000);
+        assertThat(settings.admin()).containsEntry("default.api.timeout.ms", 60_000);
+    }
+
+    @Test
+    void the_wait_of_a_fetch_does_not_count_towards_the_request_timeout() {
+        TopicSettings settings = TopicSettings.of(Map.of("client.request.timeout.ms", "1000"), CLUSTER);
+
+        assertThat(settings.waitingConsumer(Duration.ofSeconds(5)))
+                .containsEntry("fetch.max.wait.ms", 5_000)
+                .containsEntry("request.timeout.ms", 6_000);
     }
 }

@@ -11,21 +11,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeConfigsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class TopicSetupTest {
 
@@ -44,6 +54,52 @@ class TopicSetupTest {
                 .hasMessageContaining("has cleanup.policy=delete");
     }
 
+    @Test
+    void a_cluster_that_rejects_the_number_of_partitions_is_asked_for_fewer() throws Exception {
+        TopicSetup setup = refusing(topic -> topic.numPartitions() > 20, new InvalidPartitionsException("No"));
+
+        assertThat(setup.rehearse()).contains("can be created with 12 of 50 partitions;");
+    }
+
+    static Stream<Exception> permanentErrors() {
+        return Stream.of(
+                new InvalidPartitionsException("Not here"),
+                new InvalidTopicException("Not here"),
+                new UnsupportedVersionException("Not here"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("permanentErrors")
+    void an_error_that_a_retry_cannot_solve_makes_the_topic_unusable(Exception error) {
+        assertThatThrownBy(refusing(topic -> true, error)::ensure)
+                .isInstanceOf(TopicUnusableException.class)
+                .hasMessageContaining("(Not here)");
+    }
+
+    @Test
+    void too_few_brokers_are_a_reason_to_retry_for_a_proxy_and_a_finding_for_doctor() {
+        TopicSetup setup = refusing(topic -> true, new InvalidReplicationFactorException("Only 1 broker"));
+
+        assertThatThrownBy(setup::ensure).isInstanceOf(ExecutionException.class);
+        assertThatThrownBy(setup::rehearse)
+                .isInstanceOf(TopicUnusableException.class)
+                .hasMessageContainingAll("Only 1 broker", "replication.factor");
+    }
+
+    /** Returns the setup of a topic with 50 partitions, in a cluster that does not have it and refuses some requests. */
+    private static TopicSetup refusing(Predicate<NewTopic> isRefused, Exception error) {
+        InvocationHandler cluster = (admin, method, arguments) -> switch (method.getName()) {
+            case "describeTopics" ->
+                new DescribeTopicsResult(null, Map.of(TOPIC, failed(new UnknownTopicOrPartitionException()))) {};
+            case "createTopics" -> {
+                boolean refuses = isRefused.test((NewTopic) ((List<?>) arguments[0]).get(0));
+                yield new CreateTopicsResult(refuses ? Map.of(TOPIC, failed(error)) : Map.of()) {};
+            }
+            default -> throw new UnsupportedOperationException(method.getName());
+        };
+        return setup(cluster, Map.of("topic", TOPIC, "partitions", "50"));
+    }
+
     /** Returns a setup whose topic appears with this cleanup policy after it was first looked for. */
     private static TopicSetup outrunBy(String policy) {
         var topic = new TopicDescription(TOPIC, false, List.of(), Set.of(AclOperation.READ, AclOperation.WRITE), ID);
@@ -59,9 +115,13 @@ class TopicSetupTest {
                 new DescribeConfigsResult(Map.of(resource, KafkaFuture.completedFuture(config))) {};
             default -> throw new UnsupportedOperationException(method.getName());
         };
+        return setup(cluster, Map.of("topic", TOPIC));
+    }
+
+    private static TopicSetup setup(InvocationHandler cluster, Map<String, String> config) {
         return new TopicSetup(
                 (Admin) Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, cluster),
-                TopicSettings.of(Map.of("topic", TOPIC), KafkaAccess.plain("127.0.0.1:1")));
+                TopicSettings.of(config, KafkaAccess.plain("127.0.0.1:1")));
     }
 
     private static <T> KafkaFuture<T> failed(Exception failure) {

@@ -1,0 +1,68 @@
+package dev.topoxy.filters.description.store.kafka;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the ends of the partitions that a consumer reads, usually without a request. Fetch responses report the ends,
+ * but the consumer also remembers those of brokers that have fallen silent. So they only count if the consumer's metrics
+ * show a new response from each leader. Not thread-safe.
+ */
+final class EndOffsets {
+
+    private final Consumer<?, ?> consumer;
+    private final String topic;
+
+    /** The number of responses at the last call, by Kafka's name for the connection. */
+    private Map<String, Object> responses = Map.of();
+
+    EndOffsets(Consumer<?, ?> consumer, String topic) {
+        this.consumer = consumer;
+        this.topic = topic;
+    }
+
+    /**
+     * Returns the end of each assigned partition, as its leader has reported it since the last call.
+     *
+     * @throws org.apache.kafka.common.errors.TimeoutException if a leader has to be asked, and does not respond
+     */
+    Map<TopicPartition, Long> current(Duration timeout) {
+        Map<String, Object> before = responses;
+        responses = countResponses();
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (PartitionInfo info : consumer.partitionsFor(topic, timeout)) {
+            var partition = new TopicPartition(topic, info.partition());
+            if (consumer.assignment().contains(partition) && hasResponded(info.leader(), before)) {
+                OptionalLong lag = consumer.currentLag(partition);
+                lag.ifPresent(records -> ends.put(partition, consumer.position(partition, timeout) + records));
+            }
+        }
+        return ends.keySet().equals(consumer.assignment()) ? ends : consumer.endOffsets(consumer.assignment(), timeout);
+    }
+
+    private boolean hasResponded(@Nullable Node leader, Map<String, Object> before) {
+        if (leader == null) {
+            return false;
+        }
+        String connection = "node-" + leader.id();
+        return !Objects.equals(responses.get(connection), before.get(connection));
+    }
+
+    private Map<String, Object> countResponses() {
+        Map<String, Object> counts = new HashMap<>();
+        consumer.metrics().forEach((name, metric) -> {
+            if (name.group().equals("consumer-node-metrics") && name.name().equals("response-total")) {
+                counts.put(name.tags().get("node-id"), metric.metricValue());
+            }
+        });
+        return counts;
+    }
+}
