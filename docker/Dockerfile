@@ -10,11 +10,13 @@ ARG RUNTIME_BASE=bare
 
 # The distribution is the same for all platforms, so it is compiled once and without emulation.
 FROM --platform=${BUILDPLATFORM} ${MAVEN_BASE} AS source
+# The build context has no .git, from which Maven would read the commit.
+ARG REVISION=unknown
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2/repository \
     rm -f proxy-app/target/topoxy-*.tar.gz \
-    && mvn -B -q -ntp -DskipTests -pl proxy-app -am package \
+    && mvn -B -q -ntp -DskipTests -Dtopoxy.commit="${REVISION}" -pl proxy-app -am package \
     && mkdir /distribution && cp proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM scratch AS target
@@ -46,13 +48,15 @@ RUN { printf -- '-Dtopoxy.home=/opt/topoxy\n-Djava.library.path=/opt/topoxy/lib/
     && { printf -- '-XX:AOTCache=/opt/topoxy/lib/topoxy.aot\n-Xlog:aot=off\n-Xlog:cds=off\n'; cat /tmp/java-options; \
          echo dev.topoxy.app.Topoxy; } > topoxy \
     && chmod -R a+rX,go-w /opt/topoxy /opt/java
-# Copies the libraries that Java and Topoxy are linked to, and the package record that vulnerability scanners read.
-RUN mkdir -p /bare/etc /bare/tmp /bare/var/lib/dpkg/status.d \
+# Copies the libraries that Java and Topoxy are linked to, the package record that vulnerability scanners read, and a
+# locale. Without one, Java damages the arguments, variables and file names that are not ASCII.
+RUN mkdir -p /bare/etc /bare/tmp /bare/usr/lib/locale /bare/var/lib/dpkg/status.d \
     && find /opt/java/bin/java /opt/java/lib /opt/topoxy/lib/native \( -name '*.so' -o -name java \) -exec ldd {} + \
         | sed -n -e 's/.*=> \(\/[^ ]*\) .*/\1/p' -e 's/^[[:space:]]*\(\/[^ ]*ld-[^ ]*\) .*/\1/p' \
         | grep -v '^/opt/' | sort -u \
         | while read -r library; do mkdir -p "/bare${library%/*}" && cp -L "$library" "/bare$library"; done \
     && if command -v dpkg-query > /dev/null; then dpkg-query -s libc6 > /bare/var/lib/dpkg/status.d/libc6; fi \
+    && cp -RL /usr/lib/locale/C.* /bare/usr/lib/locale/ \
     && cp -L /etc/os-release /bare/etc/os-release \
     && printf 'hosts: files dns\n' > /bare/etc/nsswitch.conf \
     && printf 'root:x:0:0::/:\ntopoxy:x:65532:65532::/tmp:\n' > /bare/etc/passwd \
@@ -74,7 +78,7 @@ LABEL org.opencontainers.image.title="Topoxy" \
       org.opencontainers.image.created="${CREATED}"
 COPY --from=build /opt/java /opt/java
 COPY --from=build /opt/topoxy /opt/topoxy
-ENV PATH=/opt/java/bin
+ENV PATH=/opt/java/bin LANG=C.UTF-8
 WORKDIR /opt/topoxy
 USER 65532:65532
 EXPOSE 19092 9190
