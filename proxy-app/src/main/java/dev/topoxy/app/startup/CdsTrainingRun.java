@@ -3,7 +3,7 @@ package dev.topoxy.app.startup;
 import dev.topoxy.app.Topoxy;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
-import dev.topoxy.core.address.NodePorts;
+import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.application.Applications;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -45,18 +46,21 @@ final class CdsTrainingRun {
           - bootstrap.servers: SSL://127.0.0.1:9093
         """;
 
-    private static final int MAX_PORT = 65_535;
-
     private CdsTrainingRun() {}
 
     public static void main(String[] args) throws IOException, InterruptedException {
+        // The script uses classes of Kafka that create loggers while the proxy starts.
+        LogbackProvider.use();
         try (TrainingBroker broker = new TrainingBroker()) {
             daemon("training-broker", broker::serve);
-            int admin = freePort();
-            int port = freePortsWithout(admin);
+            int[] ports = freePorts(3);
+            int admin = ports[0];
+            int port = ports[1];
             String[] options = {
                 "--bootstrap-servers", "127.0.0.1:" + broker.port(),
                 "--listen", "127.0.0.1:" + port,
+                // By default, the 61 ports after the listener are used, but other programs may have some of them.
+                "--broker-ports", ports[2] + "-" + ports[2],
                 "--admin-listen", "127.0.0.1:" + admin
             };
             daemon("training-proxy", () -> Topoxy.main(options));
@@ -87,19 +91,17 @@ final class CdsTrainingRun {
         thread.start();
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
-    /** Returns a free port. The ports after it, which the proxy also uses, do not include {@code other}. */
-    private static int freePortsWithout(int other) throws IOException {
-        while (true) {
-            int port = freePort();
-            if (port + NodePorts.Automatic.COUNT <= MAX_PORT
-                    && (other < port || other > port + NodePorts.Automatic.COUNT)) {
-                return port;
+    /** Returns different ports that are free now. */
+    private static int[] freePorts(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < count) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+            return sockets.stream().mapToInt(ServerSocket::getLocalPort).toArray();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
             }
         }
     }
