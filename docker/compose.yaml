@@ -21,7 +21,7 @@ services:
       KAFKA_GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS: "0"
 
   topoxy:
-    image: ${TOPOXY_IMAGE:-topoxy/topoxy:latest}
+    image: ${TOPOXY_IMAGE:-localhost/topoxy:latest}
     build:
       context: ..
       dockerfile: docker/Dockerfile
@@ -44,7 +44,7 @@ services:
 
   customers:
     <<: &example
-      image: ${EXAMPLE_IMAGE:-topoxy/example:latest}
+      image: ${EXAMPLE_IMAGE:-localhost/topoxy-example:latest}
       pull_policy: never        # Built below, and not published.
       environment:
         BOOTSTRAP_SERVERS: topoxy:19092

@@ -28,7 +28,7 @@ import org.testcontainers.utility.DockerImageName;
  * official Kafka image. The system properties {@code topoxy.image} and {@code kafka.image} select other images.
  */
 final class Containers implements AutoCloseable {
-    private static final String BUILT = "topoxy/topoxy:test";
+    private static final String BUILT = "localhost/topoxy:test";
     private static final String KAFKA = "apache/kafka:4.3.1";
     private static final Pattern BASE = Pattern.compile("^ARG JAVA_BASE=(\\S+)", Pattern.MULTILINE);
     private static final int ADMIN_PORT = 9190;

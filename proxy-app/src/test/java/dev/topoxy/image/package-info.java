@@ -1,4 +1,4 @@
-/** Tests of the container image. They require a Docker engine. */
+/** Tests of the container image and the archive of a release. */
 @NullMarked
 package dev.topoxy.image;
 

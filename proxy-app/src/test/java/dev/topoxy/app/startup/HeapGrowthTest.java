@@ -2,16 +2,11 @@ package dev.topoxy.app.startup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.stream.Stream;
+import dev.topoxy.testkit.Jdks;
 import org.junit.jupiter.api.Test;
 
-/** Needs Java 25, like the container image. Finds it in {@code JAVA_25_HOME} or {@code /usr/lib/jvm}. */
+/** Needs Java 25, like the container image. */
 class HeapGrowthTest {
 
     /** Keeps 6 MB, long enough for each array to reach the old generation. Prints the largest heap in MiB. */
@@ -35,10 +30,8 @@ class HeapGrowthTest {
 
     @Test
     void garbage_does_not_make_the_heap_grow_to_its_maximum() throws Exception {
-        Optional<Path> home = java25();
-        assumeTrue(home.isPresent(), "Java 25 is not installed");
         Process process = new ProcessBuilder(
-                        home.orElseThrow().resolve("bin/java").toString(),
+                        Jdks.assumeInstalled(25).resolve("bin/java").toString(),
                         "-XX:+UseSerialGC",
                         "-Xms16m",
                         "-Xmx1g",
@@ -49,16 +42,5 @@ class HeapGrowthTest {
         String largest = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).isZero();
         assertThat(Long.parseLong(largest)).isLessThan(128);
-    }
-
-    private static Optional<Path> java25() throws IOException {
-        String configured = System.getenv("JAVA_25_HOME");
-        Path installations = Path.of("/usr/lib/jvm");
-        if (configured != null || !Files.isDirectory(installations)) {
-            return Optional.ofNullable(configured).map(Path::of);
-        }
-        try (Stream<Path> homes = Files.list(installations)) {
-            return homes.filter(home -> home.toString().contains("25")).findFirst();
-        }
     }
 }
