@@ -12,6 +12,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.ManyGroups;
 import dev.topoxy.filters.description.store.kafka.FilledTopic;
+import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -85,7 +86,7 @@ public class HeartbeatsOfManyGroupsBenchmark {
             }
         }
         var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(new ServiceSetup("127.0.0.1:1", settings(), Optional.empty()));
+        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()));
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);
