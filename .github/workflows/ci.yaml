@@ -3,6 +3,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 permissions:
   contents: read
 concurrency:
@@ -11,14 +12,24 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
+    # .ci/run installs Debian's packages. Its tests create network namespaces, mount file systems and build the image.
+    container:
+      image: node:22-bookworm
+      options: --init --privileged
+    env:
+      LANG: C.UTF-8
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: apt-get update && apt-get install -y --no-install-recommends maven openjdk-17-jdk-headless
+      - uses: mamba-org/setup-micromamba@v2
         with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
       - run: .ci/run

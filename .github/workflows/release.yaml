@@ -6,9 +6,14 @@ on:
 permissions:
   contents: write
 jobs:
+  verify:
+    uses: ./.github/workflows/ci.yaml
   release:
+    needs: verify
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
+    env:
+      IMAGE_REPOSITORY: ${{ vars.IMAGE_REPOSITORY }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -18,7 +23,8 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/run
+      # Also builds the image from source, as the README does.
+      - run: docker/check
       - run: .ci/release "${GITHUB_REF_NAME#v}"
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3

@@ -148,14 +148,20 @@ class DocumentsTest {
     /** The tests of the chart check that {@code default.yaml} is what the chart installs. */
     @ParameterizedTest
     @ValueSource(strings = {"docs/installing.md", "docker/compose.yaml", "helm/src/test/resources/default.yaml"})
-    void manifests_use_an_image_that_a_release_publishes(String manifest) throws IOException {
-        Process script = new ProcessBuilder(ROOT.resolve(".ci/publish-image").toString(), "--dry-run").start();
-        String published = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    void manifests_use_the_tag_of_a_release_and_no_public_repository(String manifest) throws IOException {
+        List<String> published = new ArrayList<>();
+        for (String repository : List.of("localhost/topoxy", "registry.example.com/topoxy")) {
+            ProcessBuilder script =
+                    new ProcessBuilder(ROOT.resolve(".ci/publish-image").toString(), "--dry-run");
+            script.environment().put("IMAGE_REPOSITORY", repository);
+            published.addAll(
+                    script.start().inputReader(StandardCharsets.UTF_8).lines().toList());
+        }
 
         assertThat(IMAGE.matcher(Files.readString(ROOT.resolve(manifest))).results())
                 .map(result -> result.group(1))
                 .isNotEmpty()
-                .isSubsetOf(published.lines().toList());
+                .isSubsetOf(published);
     }
 
     /** Replaces the plugins that readers would write. */
