@@ -25,6 +25,10 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get install -y --no-install-recommends maven openjdk-17-jdk-headless
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -32,4 +36,4 @@ jobs:
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
-      - run: .ci/run
+      - run: JAVA_25_HOME="$JAVA_HOME" .ci/run
