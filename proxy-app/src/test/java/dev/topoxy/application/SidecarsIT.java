@@ -62,8 +62,7 @@ class SidecarsIT {
 
     private ProxyProcess start(String mode, String applications, int admin, String listen, String awaited)
             throws IOException {
-        Path config = Files.writeString(
-                directory.resolve(admin + ".yaml"), """
+        Path config = Files.writeString(directory.resolve(admin + ".yaml"), """
                     mode: %s
                     admin: {listen: 127.0.0.1:%d, applications: %s}
                     clusters:
@@ -73,7 +72,8 @@ class SidecarsIT {
                           group.streams.topology.description.class: kafka
                           plugin.config: {topic: sidecars-topologies, fleet.topic: %s}
                         telemetry: {interval.ms: 2000}
-                    """.formatted(mode, admin, applications, cluster.bootstrap(), listen, FLEET));
+                    """.formatted(
+                        mode, admin, applications, cluster.bootstrap(), listen, FLEET));
         return ProxyProcess.withConfig(config, awaited, directory.resolve(admin + ".log"));
     }
 

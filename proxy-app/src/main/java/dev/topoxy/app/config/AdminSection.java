@@ -54,7 +54,14 @@ final class AdminSection {
     static final Section SECTION = new Section(
             "admin",
             "Health checks, metrics, the API and the web page. See [Admin " + "port](security.md#admin-port).",
-            List.of(LISTEN, AccessSection.ADMIN_TOKEN, AccessSection.PUBLISH, OPEN, APPLICATIONS, ALLOWED_HOSTS, INSECURE),
+            List.of(
+                    LISTEN,
+                    AccessSection.ADMIN_TOKEN,
+                    AccessSection.PUBLISH,
+                    OPEN,
+                    APPLICATIONS,
+                    ALLOWED_HOSTS,
+                    INSECURE),
             List.of(TlsSection.ADMIN, AccessSection.TOKENS, AccessSection.SSO));
 
     private AdminSection() {}
@@ -111,7 +118,9 @@ final class AdminSection {
             }
         } else if (mode == Mode.SIDECAR
                 && clusters.stream().anyMatch(ClusterConfig::hasSharedStore)
-                && config.listen().filter(address -> !isLoopback(address.host())).isPresent()) {
+                && config.listen()
+                        .filter(address -> !isLoopback(address.host()))
+                        .isPresent()) {
             admin.warn(
                     APPLICATIONS,
                     "this sidecar serves all applications in the shared store, including those of other teams: set"

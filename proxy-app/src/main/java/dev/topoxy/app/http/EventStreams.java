@@ -85,7 +85,11 @@ final class EventStreams {
                 .forEach((request, same) -> {
                     same.forEach(listener -> listener.waiting = true);
                     Client client = same.get(0).connection.client();
-                    router.handle(request, client, eventLoop, response -> same.forEach(listener -> listener.accept(response)));
+                    router.handle(
+                            request,
+                            client,
+                            eventLoop,
+                            response -> same.forEach(listener -> listener.accept(response)));
                 });
         schedule();
     }

@@ -100,7 +100,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
      * @param proxy the configuration at startup
      * @param counting whether to count the events of connections
      */
-    ClusterFeatures(ClusterConfig config, ProxyConfig proxy, Heap heap, boolean counting, TopologySummaryCache summaries) {
+    ClusterFeatures(
+            ClusterConfig config, ProxyConfig proxy, Heap heap, boolean counting, TopologySummaryCache summaries) {
         this.config = config;
         this.mode = proxy.mode();
         this.heap = heap;

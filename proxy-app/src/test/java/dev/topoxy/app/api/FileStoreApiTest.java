@@ -48,7 +48,9 @@ class FileStoreApiTest extends AbstractApiTest {
     }
 
     private static List<Path> documents(Path release) throws IOException {
-        return list(release.resolve("file")).stream().filter(Files::isRegularFile).toList();
+        return list(release.resolve("file")).stream()
+                .filter(Files::isRegularFile)
+                .toList();
     }
 
     private void copy(Path release) throws IOException {

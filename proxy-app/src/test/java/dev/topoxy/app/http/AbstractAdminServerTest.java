@@ -90,7 +90,8 @@ public abstract class AbstractAdminServerTest {
         routes.add(Route.get(
                 "/caller-events",
                 request -> AdminResponse.event(
-                        "echo", new Echo(request.caller().role().orElseThrow().word() + largeResponses.incrementAndGet()))));
+                        "echo",
+                        new Echo(request.caller().role().orElseThrow().word() + largeResponses.incrementAndGet()))));
         routes.add(Route.get("/events/{text}", request -> AdminResponse.event("echo", new Echo("x"))));
         routes.add(Route.get(
                 "/large-events",

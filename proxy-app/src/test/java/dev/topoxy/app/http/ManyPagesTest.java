@@ -63,13 +63,12 @@ class ManyPagesTest {
 
     private void start(int shareBytes) throws Exception {
         share = HeapShare.ofBytes(shareBytes);
-        AdminConfig config = new ConfigLoader(Path.of(""), Map.of())
-                .fromText("test", """
+        AdminConfig config =
+                new ConfigLoader(Path.of(""), Map.of()).fromText("test", """
                     clusters: [{bootstrap.servers: "b:9092"}]
                     admin:
                       sso: {trusted: [127.0.0.1], roles: [{role: view, groups: [staff]}]}
-                    """)
-                .admin();
+                    """).admin();
         List<Route> routes = List.of(
                 Route.get("/events", request -> {
                     sharedEvents.addAndGet(request.caller().name().isEmpty() ? 1 : 0);

@@ -21,12 +21,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +42,7 @@ class ClusterFeaturesTest {
             ProxyConfig config = config(broker, true);
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
-            try (var cluster =
-                    new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
+            try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
                 cluster.configure(on);
                 join(cluster.relaySettings(on).features());
                 Turnover before = turnover(cluster);
@@ -101,7 +100,8 @@ class ClusterFeaturesTest {
     }
 
     private ProxyConfig config(ServerSocket broker, boolean telemetry, String applications) throws Exception {
-        return new ConfigLoader(home, Map.of()).fromText("test.yaml", """
+        return new ConfigLoader(home, Map.of())
+                .fromText("test.yaml", """
             admin: {applications: %s}
             clusters:
               - bootstrap.servers: 127.0.0.1:%d

@@ -72,8 +72,7 @@ public record ErrorText(String application, Failure failure) {
                 }
                 yield allowing(problem, user, ShellCommand.ALLOW_TOPIC, right(), failure.topic());
             }
-            case "GROUP_AUTHORIZATION_FAILED" ->
-                allowing(problem, user, ShellCommand.ALLOW_GROUP, application);
+            case "GROUP_AUTHORIZATION_FAILED" -> allowing(problem, user, ShellCommand.ALLOW_GROUP, application);
             case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" ->
                 allowing(problem, user, ShellCommand.ALLOW_TRANSACTIONS, application + "-");
             default ->

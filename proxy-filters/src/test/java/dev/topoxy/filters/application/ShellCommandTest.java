@@ -32,8 +32,7 @@ class ShellCommandTest {
         String quoted = words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
 
         // The shell only echoes them, and finds no program if the quotes are wrong.
-        ProcessBuilder shell =
-                new ProcessBuilder("/bin/sh", "-c", "printf '%s\\n' " + quoted);
+        ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", "printf '%s\\n' " + quoted);
         shell.environment().put("PATH", "");
         byte[] output =
                 shell.directory(directory.toFile()).start().getInputStream().readAllBytes();
@@ -86,6 +85,7 @@ class ShellCommandTest {
 
     @Test
     void a_command_is_never_longer_than_what_the_page_shows() {
-        assertThat(ShellCommand.ALLOW_GROUP.with("User:shop", "x".repeat(2_000))).isEmpty();
+        assertThat(ShellCommand.ALLOW_GROUP.with("User:shop", "x".repeat(2_000)))
+                .isEmpty();
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.file.TopologyFile;
@@ -81,6 +81,7 @@ class ReleasedRecordsTest {
                 "topologyEpoch", version.topologyEpoch()));
         return version.origin() == Origin.PUSHED
                 ? fields
-                : fields.put("memberId", "").put("origin", version.origin().name().toLowerCase(Locale.ROOT));
+                : fields.put("memberId", "")
+                        .put("origin", version.origin().name().toLowerCase(Locale.ROOT));
     }
 }
