@@ -90,16 +90,16 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** The threads of one type of work, and the jobs that wait for them. */
-    private static final class Pool {
+    /**
+     * The threads of one type of work, and the jobs that wait for them. The executor holds the pool once for each waiting
+     * job, so that the next job is chosen only when a thread is free.
+     */
+    private static final class Pool implements Runnable {
         private final Work work;
         private final ThreadPoolExecutor threads;
 
         /** The client whose turn it is comes first. No queue is empty. */
         private final Map<Client, Queue<Job<?>>> waiting = new LinkedHashMap<>();
-
-        /** The executor holds this once for each waiting job. Which job runs is decided when a thread is free. */
-        private final Runnable runNext = () -> next().ifPresent(Job::run);
 
         private Pool(Work work) {
             this.work = work;
@@ -119,7 +119,12 @@ final class Workers implements AutoCloseable {
                 throw new RejectedExecutionException();
             }
             jobs.add(job);
-            threads.execute(runNext);
+            threads.execute(this);
+        }
+
+        @Override
+        public void run() {
+            next().ifPresent(Job::run);
         }
 
         private synchronized Optional<Job<?>> next() {
@@ -141,7 +146,7 @@ final class Workers implements AutoCloseable {
             if (jobs.isEmpty()) {
                 waiting.remove(job.client);
             }
-            threads.remove(runNext);
+            threads.remove(this);
             return true;
         }
     }
