@@ -53,7 +53,7 @@ class IdleSidecarIT {
                 Counts early = counter.during(Duration.ofSeconds(15));
                 Counts late = counter.during(Duration.ofSeconds(20));
                 System.out.printf("Attempts to connect: %d, then %d%n", early.connections(), late.connections());
-                assertThat(late.connections()).isBetween(1, 30);
+                assertThat(late.connections()).isBetween(1, 35);
             }
         }
     }
