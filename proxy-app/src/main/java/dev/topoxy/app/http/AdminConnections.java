@@ -21,8 +21,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The open connections of the admin port, and the memory that they hold. If either runs out, the {@link Client} that
- * uses most of it loses a connection. A new connection is always accepted, so no client can lock out the others or
+ * The open connections of the admin port, and the memory that they hold. If either runs out, the {@link Party} that
+ * uses most of it loses a connection. A new connection is always accepted, so no party can lock out the others or
  * block health checks. Must be used only on the event loop of the admin port.
  */
 final class AdminConnections {
@@ -34,7 +34,7 @@ final class AdminConnections {
     private static final int MAX_LIMIT = 2_048;
 
     /**
-     * Clients without a login give way first, until they have only the capacity divided by this. They need that much,
+     * Parties without a login give way first, until they have only the capacity divided by this. They need that much,
      * because every connection starts without a login, and so does every page.
      */
     private static final int NO_LOGIN_DIVISOR = 6;
@@ -60,7 +60,7 @@ final class AdminConnections {
     final class Connection {
         private final Channel channel;
         private final InetAddress address;
-        private Client client;
+        private Party party;
         private long usedNanos = System.nanoTime();
         private long heldBytes;
         private boolean idle;
@@ -71,13 +71,13 @@ final class AdminConnections {
             SocketAddress remote = channel.remoteAddress();
             this.address =
                     remote instanceof InetSocketAddress socket ? socket.getAddress() : InetAddress.getLoopbackAddress();
-            this.client = Client.of(Caller.UNKNOWN, address);
+            this.party = Party.of(Caller.UNKNOWN, address);
         }
 
         /** Records that the head of a request has arrived. */
         void requestedBy(Caller caller) {
             usedNanos = System.nanoTime();
-            client = Client.of(caller, address);
+            party = Party.of(caller, address);
             idle = false;
         }
 
@@ -90,8 +90,8 @@ final class AdminConnections {
             return address;
         }
 
-        Client client() {
-            return client;
+        Party party() {
+            return party;
         }
 
         boolean isResponding() {
@@ -169,11 +169,11 @@ final class AdminConnections {
         return connection;
     }
 
-    /** Closes the least recently used connection of the client that has most. Idle ones come first. */
+    /** Closes the least recently used connection of the party that has most. Idle ones come first. */
     private void closeOne() {
         long now = System.nanoTime();
         Connection closed = Collections.min(
-                ofLargestClient(connection -> 1, limit),
+                ofLargestParty(connection -> 1, limit),
                 Comparator.comparing((Connection connection) -> !connection.idle)
                         .thenComparing(connection -> connection.usedNanos - now));
         if (!closed.idle) {
@@ -186,7 +186,7 @@ final class AdminConnections {
         closed.abort();
     }
 
-    /** Acquires memory. If there is none, takes it from slow readers, and then from clients that hold more. */
+    /** Acquires memory. If there is none, takes it from slow readers, and then from parties that hold more. */
     private boolean acquireFor(Connection needy, long bytes) {
         if (share.tryAcquireQuietly(bytes)) {
             return true;
@@ -194,7 +194,7 @@ final class AdminConnections {
         closeSlowReaders(needy);
         while (!share.tryAcquireQuietly(bytes)) {
             List<Connection> largest =
-                    ofLargestClient(each -> each.heldBytes + (each == needy ? bytes : 0), share.capacity());
+                    ofLargestParty(each -> each.heldBytes + (each == needy ? bytes : 0), share.capacity());
             if (largest.contains(needy)) {
                 return share.tryAcquire(bytes);
             }
@@ -204,20 +204,20 @@ final class AdminConnections {
         return true;
     }
 
-    /** Returns the connections of the client that must give way when a resource runs out. One must use some of it. */
-    private List<Connection> ofLargestClient(ToLongFunction<Connection> use, long capacity) {
+    /** Returns the connections of the party that must give way when a resource runs out. One must use some of it. */
+    private List<Connection> ofLargestParty(ToLongFunction<Connection> use, long capacity) {
         ToLongFunction<List<Connection>> total =
                 connections -> connections.stream().mapToLong(use).sum();
         Map<Boolean, List<Connection>> byLogin = open.stream()
                 .filter(connection -> use.applyAsLong(connection) > 0)
-                .collect(Collectors.partitioningBy(connection -> connection.client.hasLogin()));
+                .collect(Collectors.partitioningBy(connection -> connection.party.hasLogin()));
         List<Connection> with = byLogin.getOrDefault(true, List.of());
         List<Connection> without = byLogin.getOrDefault(false, List.of());
         List<Connection> candidates =
                 with.isEmpty() || total.applyAsLong(without) > capacity / NO_LOGIN_DIVISOR ? without : with;
         return Collections.max(
                 candidates.stream()
-                        .collect(Collectors.groupingBy(Connection::client))
+                        .collect(Collectors.groupingBy(Connection::party))
                         .values(),
                 Comparator.comparingLong(total));
     }

@@ -82,7 +82,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<Received> {
     private void handle(ChannelHandlerContext ctx, Complete received) {
         AdminRequest request = received.request();
         boolean keepAlive = received.keepAlive() && !timeouts.hasLargeRequest();
-        handling = Optional.of(router.handle(request, connection.client(), ctx.executor(), response -> {
+        handling = Optional.of(router.handle(request, connection.party(), ctx.executor(), response -> {
             handling = Optional.empty();
             if (request.isChange()) {
                 AuditLog.add(request, connection.address(), response.status());

@@ -84,12 +84,9 @@ final class EventStreams {
                 .collect(Collectors.groupingBy(listener -> listener.request.repeatable()))
                 .forEach((request, same) -> {
                     same.forEach(listener -> listener.waiting = true);
-                    Client client = same.get(0).connection.client();
+                    Party party = same.get(0).connection.party();
                     router.handle(
-                            request,
-                            client,
-                            eventLoop,
-                            response -> same.forEach(listener -> listener.accept(response)));
+                            request, party, eventLoop, response -> same.forEach(listener -> listener.accept(response)));
                 });
         schedule();
     }

@@ -96,17 +96,17 @@ final class Router {
      *
      * @return can be cancelled while the request waits for a thread; the callback is then not called
      */
-    Future<?> handle(AdminRequest request, Client client, Executor eventLoop, Consumer<WrittenResponse> callback) {
-        CompletableFuture<WrittenResponse> response = respond(request, client);
+    Future<?> handle(AdminRequest request, Party party, Executor eventLoop, Consumer<WrittenResponse> callback) {
+        CompletableFuture<WrittenResponse> response = respond(request, party);
         CompletableFuture<Void> unused = response.thenAcceptAsync(callback, eventLoop);
         return response;
     }
 
     /** Returns the response. The future never fails. */
-    private CompletableFuture<WrittenResponse> respond(AdminRequest request, Client client) {
+    private CompletableFuture<WrittenResponse> respond(AdminRequest request, Party party) {
         Optional<Route> route = route(request);
         return route.isPresent()
-                ? respond(route.get(), matched(request, route.get()), client)
+                ? respond(route.get(), matched(request, route.get()), party)
                 : completed(rejection(request).orElseGet(() -> noRoute(request)));
     }
 
@@ -128,13 +128,13 @@ final class Router {
         return allowed;
     }
 
-    private CompletableFuture<WrittenResponse> respond(Route route, AdminRequest request, Client client) {
+    private CompletableFuture<WrittenResponse> respond(Route route, AdminRequest request, Party party) {
         Optional<AdminResponse> rejection = accessControl.rejection(request, route);
         if (rejection.isPresent()) {
             return completed(rejection.get());
         }
         try {
-            return workers.submit(route.work(), client, () -> run(route, request));
+            return workers.submit(route.work(), party, () -> run(route, request));
         } catch (RejectedExecutionException e) {
             return completed(AdminResponse.retryLater(1, "Too many concurrent requests. Try again."));
         }

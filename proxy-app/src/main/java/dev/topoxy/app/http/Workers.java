@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads that handle requests. Each type of work has separate threads, so none waits for another. Clients take
+ * The threads that handle requests. Each type of work has separate threads, so none waits for another. Parties take
  * turns, so one with many requests cannot make the others wait for all of them. The number of connections limits the
  * waiting requests, because each has at most one.
  */
@@ -35,11 +35,11 @@ final class Workers implements AutoCloseable {
         HEAVY(1, 32);
 
         private final int threads;
-        private final int maxWaitingPerClient;
+        private final int maxWaitingPerParty;
 
-        Work(int threads, int maxWaitingPerClient) {
+        Work(int threads, int maxWaitingPerParty) {
             this.threads = threads;
-            this.maxWaitingPerClient = maxWaitingPerClient;
+            this.maxWaitingPerParty = maxWaitingPerParty;
         }
     }
 
@@ -50,16 +50,16 @@ final class Workers implements AutoCloseable {
     }
 
     /**
-     * Runs a task when it is the client's turn. The result can be cancelled only while the task waits.
+     * Runs a task when it is the party's turn. The result can be cancelled only while the task waits.
      *
-     * @throws RejectedExecutionException if too many tasks of the client wait
+     * @throws RejectedExecutionException if too many tasks of the party wait
      */
-    <T> CompletableFuture<T> submit(Work work, Client client, Supplier<T> task) {
+    <T> CompletableFuture<T> submit(Work work, Party party, Supplier<T> task) {
         if (work == Work.IMMEDIATE) {
             return CompletableFuture.supplyAsync(task, Runnable::run);
         }
         Pool pool = Objects.requireNonNull(pools.get(work));
-        Job<T> job = new Job<>(pool, client, task);
+        Job<T> job = new Job<>(pool, party, task);
         pool.add(job);
         return job;
     }
@@ -71,12 +71,12 @@ final class Workers implements AutoCloseable {
 
     private static final class Job<T> extends CompletableFuture<T> {
         private final Pool pool;
-        private final Client client;
+        private final Party party;
         private final Supplier<T> task;
 
-        private Job(Pool pool, Client client, Supplier<T> task) {
+        private Job(Pool pool, Party party, Supplier<T> task) {
             this.pool = pool;
-            this.client = client;
+            this.party = party;
             this.task = task;
         }
 
@@ -98,8 +98,8 @@ final class Workers implements AutoCloseable {
         private final Work work;
         private final ThreadPoolExecutor threads;
 
-        /** The client whose turn it is comes first. No queue is empty. */
-        private final Map<Client, Queue<Job<?>>> waiting = new LinkedHashMap<>();
+        /** The party whose turn it is comes first. No queue is empty. */
+        private final Map<Party, Queue<Job<?>>> waiting = new LinkedHashMap<>();
 
         private Pool(Work work) {
             this.work = work;
@@ -114,8 +114,8 @@ final class Workers implements AutoCloseable {
         }
 
         private synchronized void add(Job<?> job) {
-            Queue<Job<?>> jobs = waiting.computeIfAbsent(job.client, first -> new ArrayDeque<>());
-            if (jobs.size() >= work.maxWaitingPerClient) {
+            Queue<Job<?>> jobs = waiting.computeIfAbsent(job.party, first -> new ArrayDeque<>());
+            if (jobs.size() >= work.maxWaitingPerParty) {
                 throw new RejectedExecutionException();
             }
             jobs.add(job);
@@ -128,23 +128,23 @@ final class Workers implements AutoCloseable {
         }
 
         private synchronized Optional<Job<?>> next() {
-            return waiting.keySet().stream().findFirst().map(client -> {
-                Queue<Job<?>> jobs = Objects.requireNonNull(waiting.remove(client));
+            return waiting.keySet().stream().findFirst().map(party -> {
+                Queue<Job<?>> jobs = Objects.requireNonNull(waiting.remove(party));
                 Job<?> job = jobs.remove();
                 if (!jobs.isEmpty()) {
-                    waiting.put(client, jobs);
+                    waiting.put(party, jobs);
                 }
                 return job;
             });
         }
 
         private synchronized boolean remove(Job<?> job) {
-            Queue<Job<?>> jobs = waiting.get(job.client);
+            Queue<Job<?>> jobs = waiting.get(job.party);
             if (jobs == null || !jobs.remove(job)) {
                 return false;
             }
             if (jobs.isEmpty()) {
-                waiting.remove(job.client);
+                waiting.remove(job.party);
             }
             threads.remove(this);
             return true;
