@@ -368,9 +368,9 @@
                     <version>3.7.1</version>
                 </plugin>
                 <plugin>
-                    <groupId>org.codehaus.mojo</groupId>
-                    <artifactId>buildnumber-maven-plugin</artifactId>
-                    <version>3.3.1</version>
+                    <groupId>io.github.git-commit-id</groupId>
+                    <artifactId>git-commit-id-maven-plugin</artifactId>
+                    <version>9.2.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.cyclonedx</groupId>

@@ -13,6 +13,8 @@
 
     <properties>
         <page.libraries>${project.build.outputDirectory}/dev/topoxy/page/vendor</page.libraries>
+        <!-- For the option that prints the version. A build without a checkout can pass -Dtopoxy.commit. -->
+        <topoxy.commit>${git.commit.id}</topoxy.commit>
     </properties>
 
     <dependencies>
@@ -153,20 +155,20 @@
     <build>
         <plugins>
             <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>buildnumber-maven-plugin</artifactId>
+                <groupId>io.github.git-commit-id</groupId>
+                <artifactId>git-commit-id-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- Asks Git. A build without a checkout can pass -Dtopoxy.commit instead. -->
                         <id>commit</id>
                         <phase>prepare-package</phase>
                         <goals>
-                            <goal>create</goal>
+                            <goal>revision</goal>
                         </goals>
                         <configuration>
-                            <urlScm>scm:git:file://localhost/</urlScm>
-                            <buildNumberPropertyName>topoxy.commit</buildNumberPropertyName>
-                            <revisionOnScmFailure>unknown</revisionOnScmFailure>
+                            <useNativeGit>true</useNativeGit>
+                            <includeOnlyProperties>^git.commit.id$</includeOnlyProperties>
+                            <failOnNoGitDirectory>false</failOnNoGitDirectory>
+                            <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
                         </configuration>
                     </execution>
                 </executions>

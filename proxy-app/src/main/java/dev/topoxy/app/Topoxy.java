@@ -17,6 +17,7 @@ import dev.topoxy.filters.description.plugin.PluginLoadException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.JarURLConnection;
+import java.net.URL;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,12 +118,12 @@ public final class Topoxy {
 
     /** Returns the Git commit in the manifest of the JAR file, or {@code unknown}. */
     private static String commit() {
+        URL self = Objects.requireNonNull(Topoxy.class.getResource("Topoxy.class"));
         try {
-            return Objects.requireNonNull(Topoxy.class.getResource("Topoxy.class"))
-                                    .openConnection()
-                            instanceof JarURLConnection jar
-                    ? Objects.requireNonNullElse(jar.getMainAttributes().getValue("Build-Commit"), "unknown")
-                    : "unknown";
+            String commit = self.openConnection() instanceof JarURLConnection jar
+                    ? jar.getMainAttributes().getValue("Build-Commit")
+                    : null;
+            return commit == null || commit.isEmpty() ? "unknown" : commit;
         } catch (IOException e) {
             return "unknown";
         }

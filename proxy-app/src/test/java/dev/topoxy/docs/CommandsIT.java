@@ -17,6 +17,7 @@ import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -130,8 +131,11 @@ class CommandsIT {
                 .values()
                 .forEach(shell::run);
 
+        String commit = shell.run("git -c safe.directory='*' -C '" + Workspace.module()
+                + "' rev-parse HEAD 2> /dev/null || echo unknown");
         assertThat(shell.run("topoxy-*/bin/topoxy --version"))
-                .matches("topoxy \\S+ \\(commit (\\p{XDigit}{40}|unknown)\\)\\s*");
+                .startsWith("topoxy ")
+                .contains(" (commit " + commit.strip() + ")");
         assertThat(shell.run("jar --list --file topoxy/plugins/announcing.jar")).contains("AnnouncingPlugin.class");
     }
 
