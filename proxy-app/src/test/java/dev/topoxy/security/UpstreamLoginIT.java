@@ -39,6 +39,9 @@ class UpstreamLoginIT {
     private static final String TOPIC = "without-a-password";
     private static final String SECRET = "alice-secret";
 
+    /** The proxy may log in again as late as at 95 % of this. The rest must cover a pause of a busy machine. */
+    private static final int LOGIN_LIFETIME_MS = 10_000;
+
     @TempDir
     static Path directory;
 
@@ -46,7 +49,8 @@ class UpstreamLoginIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = SharedBrokers.of(IdentityIT.spec());
+        cluster = SharedBrokers.of(
+                IdentityIT.spec().withProperty("connections.max.reauth.ms", Integer.toString(LOGIN_LIFETIME_MS)));
         cluster.createTopics(1, TOPIC);
     }
 
@@ -80,7 +84,7 @@ class UpstreamLoginIT {
                 producer.send(new ProducerRecord<>(TOPIC, "first")).get(30, TimeUnit.SECONDS);
                 double connections = created(producer);
                 List<Future<RecordMetadata>> sent = new ArrayList<>();
-                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * IdentityIT.REAUTHENTICATE_AFTER_MS);
+                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * LOGIN_LIFETIME_MS + 1_000);
                 while (System.nanoTime() < end) {
                     sent.add(producer.send(new ProducerRecord<>(TOPIC, "next")));
                     TimeUnit.MILLISECONDS.sleep(2);
