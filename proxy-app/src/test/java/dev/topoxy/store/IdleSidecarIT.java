@@ -49,6 +49,8 @@ class IdleSidecarIT {
                             .untilAsserted(this::assertQuietMinute);
                 }
 
+                assertThat(Files.readString(sidecar.jvm().log())).doesNotContain("WARN  ConsumerConfig");
+
                 cluster.broker().kill9();
                 Counts early = counter.during(Duration.ofSeconds(15));
                 Counts late = counter.during(Duration.ofSeconds(20));

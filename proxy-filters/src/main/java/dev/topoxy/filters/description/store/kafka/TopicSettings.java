@@ -383,6 +383,8 @@ record TopicSettings(
         // fetch.
         settings.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 512 * 1024);
         settings.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, 512 * 1024);
+        // Has no effect without a group, but Kafka warns if it is above connections.max.idle.ms.
+        settings.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 60_000);
         addUserSettings(settings, config, CONSUMER);
         allowTwoRequests(settings, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 6_000);
         // Otherwise the consumer fetches more while the last records are still being processed.
