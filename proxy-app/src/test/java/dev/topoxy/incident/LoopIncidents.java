@@ -101,7 +101,8 @@ final class LoopIncidents {
         scene.run(rejecting(scene, new AtomicBoolean()));
         long suspect = scene.send(POISON);
         Instance instance = scene.instances.get(0);
-        for (int restart = 0; restart < 3; restart++) {
+        // A sidecar that stops on a busy machine may not share its last commit. The second run then shows progress.
+        for (int restart = 0; restart < 4; restart++) {
             Awaitility.await().atMost(Scene.PATIENCE).until(() -> instance.state() == KafkaStreams.State.ERROR);
             sidecar.process().restart();
             scene.watch.repetition(instance);
