@@ -118,19 +118,6 @@ public record Application(
         return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);
     }
 
-    /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
-    boolean isWorking() {
-        return (hasLiveMembers() || (membership.equals(Membership.NONE) && !isStopped()))
-                // A client that reads the same records again and again reports a rate, too.
-                && (offsets.isKeepingUp(time)
-                        || (offsets.lag().isEmpty() && consumedPerSecond().orElse(0) > 0));
-    }
-
-    /** Returns whether there is evidence that no instance has run for about a minute. */
-    public boolean isStopped() {
-        return discovered.map(DiscoveryDiagnosis::isStopped).orElseGet(() -> StopDiagnosis.isStopped(this));
-    }
-
     /** Returns whether Kafka Streams created the topic for this application. */
     public boolean isInternal(String topic) {
         return InternalTopics.isRepartitionTopic(name, topic) || InternalTopics.isChangelog(name, topic);

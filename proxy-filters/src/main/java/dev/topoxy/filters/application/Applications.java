@@ -215,7 +215,7 @@ public final class Applications {
             } else {
                 diagnose(application, lineage);
             }
-            if (application.isWorking()) {
+            if (Diagnosis.isWorking(application)) {
                 working.add(name);
             }
         }
@@ -293,7 +293,7 @@ public final class Applications {
 
     /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */
     public boolean isStopped(Application application) {
-        return knowsMembers(application.name()) && application.isStopped();
+        return knowsMembers(application.name()) && Diagnosis.isStopped(application);
     }
 
     private boolean knowsMembers(String name) {

@@ -1,10 +1,11 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.group.Membership;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
-final class Diagnosis {
+public final class Diagnosis {
 
     /** Finds problems of some kinds. Has no state, and stops returning a problem within 15 seconds of the recovery. */
     @FunctionalInterface
@@ -47,5 +48,23 @@ final class Diagnosis {
         return Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
                 .flatMap(rule -> rule.find(application).stream())
                 .toList();
+    }
+
+    /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
+    static boolean isWorking(Application application) {
+        return (application.hasLiveMembers()
+                        || (application.membership().equals(Membership.NONE) && !isStopped(application)))
+                // A client that reads the same records again and again reports a rate, too.
+                && (application.offsets().isKeepingUp(application.time())
+                        || (application.offsets().lag().isEmpty()
+                                && application.consumedPerSecond().orElse(0) > 0));
+    }
+
+    /** Returns whether there is evidence that no instance has run for about a minute. */
+    public static boolean isStopped(Application application) {
+        return application
+                .discovered()
+                .map(DiscoveryDiagnosis::isStopped)
+                .orElseGet(() -> StopDiagnosis.isStopped(application));
     }
 }

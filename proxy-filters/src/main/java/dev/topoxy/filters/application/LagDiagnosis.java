@@ -90,7 +90,7 @@ final class LagDiagnosis {
                 .map(Loss::noticedAt)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        boolean hasCaughtUp = application.isWorking()
+        boolean hasCaughtUp = Diagnosis.isWorking(application)
                 && partitions.stream()
                         .allMatch(each -> each.backlog()
                                 .filter(backlog -> backlog.overdue() == 0)

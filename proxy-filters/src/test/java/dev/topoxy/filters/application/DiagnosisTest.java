@@ -89,9 +89,9 @@ class DiagnosisTest {
 
     @Test
     void a_rate_is_no_evidence_of_health_if_the_offsets_stand_still() {
-        assertThat(shop().isWorking()).isTrue();
+        assertThat(Diagnosis.isWorking(shop())).isTrue();
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, NOW.minusSeconds(120), NOW));
-        assertThat(shop().isWorking()).isFalse();
+        assertThat(Diagnosis.isWorking(shop())).isFalse();
     }
 
     @Test

@@ -37,11 +37,11 @@ class StopDiagnosisTest {
     @Test
     void an_application_that_falls_silent_is_not_working_and_soon_stopped() {
         Origin member = shop.start(1, 1);
-        assertThat(shop.application().isWorking()).isTrue();
+        assertThat(Diagnosis.isWorking(shop.application())).isTrue();
         shop.kill(member);
         shop.getStuck(0);
         shop.pass(35);
-        assertThat(shop.application().isWorking()).isFalse();
+        assertThat(Diagnosis.isWorking(shop.application())).isFalse();
         shop.pass(30);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
     }

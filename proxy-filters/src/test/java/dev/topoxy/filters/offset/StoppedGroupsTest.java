@@ -4,6 +4,7 @@ import static dev.topoxy.filters.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.application.Applications.Status;
+import dev.topoxy.filters.application.Diagnosis;
 import dev.topoxy.filters.fleet.Mode;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,18 +41,20 @@ class StoppedGroupsTest {
 
     @Test
     void a_group_is_stopped_once_a_restart_would_be_over_and_until_it_runs() {
-        world.run(600, () -> assertThat(world.shop().isStopped()).as("idle").isFalse());
+        world.run(
+                600,
+                () -> assertThat(Diagnosis.isStopped(world.shop())).as("idle").isFalse());
         consumer.stop();
-        world.run(40, () -> assertThat(world.shop().isStopped()).isFalse());
+        world.run(40, () -> assertThat(Diagnosis.isStopped(world.shop())).isFalse());
         world.run(20);
         world.run(7_500, () -> {
-            assertThat(world.shop().isStopped()).isTrue();
+            assertThat(Diagnosis.isStopped(world.shop())).isTrue();
             assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.UNKNOWN);
         });
 
         world.start(0, 1);
         world.run(5);
-        assertThat(world.shop().isStopped()).isFalse();
+        assertThat(Diagnosis.isStopped(world.shop())).isFalse();
     }
 
     @Test
@@ -59,7 +62,7 @@ class StoppedGroupsTest {
         stopAndRestartProxy();
         world.run(75);
         assertThat(world.shop().lag()).hasValue(0);
-        assertThat(world.shop().isStopped()).isTrue();
+        assertThat(Diagnosis.isStopped(world.shop())).isTrue();
         assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.UNKNOWN);
 
         world.log(0).append(700);
