@@ -94,7 +94,11 @@ class ArchitectureTest {
     @ArchTest
     static void each_feature_only_depends_on_those_below_it(JavaClasses classes) {
         List<String> topDown = Stream.of(
+                        "cluster",
+                        "timeline",
+                        "diagnosis",
                         "application",
+                        "version",
                         "discovery",
                         "fleet",
                         "deploy",

@@ -1,8 +1,8 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.filters.application.GroupCatalog;
-import dev.topoxy.filters.application.NotAvailableException;
-import dev.topoxy.filters.application.UsedNames;
+import dev.topoxy.filters.version.GroupCatalog;
+import dev.topoxy.filters.version.NotAvailableException;
+import dev.topoxy.filters.version.UsedNames;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.DescriptionState;
-import dev.topoxy.filters.application.GroupCatalog;
-import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.version.DescriptionState;
+import dev.topoxy.filters.version.GroupCatalog;
 import java.util.Map;
 
 /** Reports the groups of a cluster by state, their problems by kind, and the content and lag of its store. */

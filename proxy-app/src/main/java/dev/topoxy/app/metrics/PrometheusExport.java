@@ -1,7 +1,7 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.Problem.Kind;
+import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;

@@ -17,7 +17,7 @@ import dev.topoxy.app.http.Route;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.tls.Secret;
-import dev.topoxy.filters.application.Applications;
+import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;

@@ -22,6 +22,7 @@ import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.Liveness;
 import dev.topoxy.filters.traffic.TopicUse;
+import dev.topoxy.filters.version.TopologyState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -67,6 +68,9 @@ public record Application(
         GroupErrors errors,
         Optional<DiscoveredGroup> discovered) {
 
+    /** Time between two snapshots that are diagnosed. */
+    public static final Duration INTERVAL = Duration.ofSeconds(5);
+
     /** Covers the interval of heartbeats, and that of the summaries of other proxies. */
     private static final Duration LAST_HEARTBEAT = Duration.ofSeconds(30);
 
@@ -93,7 +97,7 @@ public record Application(
     }
 
     /** Returns whether a member sends heartbeats. One that has ended without leaving stays until its session is over. */
-    boolean hasLiveMembers() {
+    public boolean hasLiveMembers() {
         return membership.members().stream()
                 .anyMatch(member -> member.lastSeen().plus(LAST_HEARTBEAT).isAfter(time));
     }
@@ -104,7 +108,7 @@ public record Application(
      *
      * @param instance its name in the list of members
      */
-    boolean waitedForSilentMember(String instance, Instant at) {
+    public boolean waitedForSilentMember(String instance, Instant at) {
         Instant silentBefore = at.minus(MISSED_HEARTBEATS);
         boolean isSilent = membership.members().stream()
                 .anyMatch(member ->
@@ -134,7 +138,7 @@ public record Application(
     }
 
     /** Returns the records per second that the clients report to read, also from internal topics. */
-    OptionalDouble consumedPerSecond() {
+    public OptionalDouble consumedPerSecond() {
         return rate(flow -> flow.direction() == Direction.CONSUMED);
     }
 
@@ -218,7 +222,7 @@ public record Application(
     }
 
     /** Returns the interruptions of tasks that have not ended. */
-    Stream<Interruption> interruptions() {
+    public Stream<Interruption> interruptions() {
         return membership.rebalances().stream()
                 .flatMap(rebalance -> rebalance.interruptions().stream())
                 .filter(interruption -> interruption.to().isEmpty());
@@ -268,7 +272,7 @@ public record Application(
     }
 
     /** Returns the name that the list of members has, or had, for the instance in a failure or an abort. */
-    String nameOf(String instance) {
+    public String nameOf(String instance) {
         return errors.instances().stream()
                 .filter(each -> each.instance().equals(instance))
                 .max(Comparator.comparing(Liveness::seen))

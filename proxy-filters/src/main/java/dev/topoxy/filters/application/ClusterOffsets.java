@@ -12,6 +12,7 @@ import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.OffsetTracker;
 import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.telemetry.MetricsHistory;
+import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -79,16 +80,16 @@ public final class ClusterOffsets {
     }
 
     /** Returns the groups that this proxy follows. */
-    List<String> groupIds() {
+    public List<String> groupIds() {
         return tracker.groupIds();
     }
 
     /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
-    GroupOffsets here(String group) {
+    public GroupOffsets here(String group) {
         return tracker.find(group).orElse(GroupOffsets.NONE).only(each -> !each.readElsewhere());
     }
 
-    GroupOffsets find(String group) {
+    public GroupOffsets find(String group) {
         List<GroupOffsets> parts = new ArrayList<>(shared.current(group));
         tracker.find(group).ifPresent(parts::add);
         GroupOffsets followed = GroupOffsets.of(parts);
@@ -128,12 +129,12 @@ public final class ClusterOffsets {
     }
 
     /** Returns whether a group has been deleted or has expired, and has not been used since. */
-    boolean isDeleted(String group) {
+    public boolean isDeleted(String group) {
         return tracker.deletedAt(group).isPresent() && shared.current(group).isEmpty();
     }
 
     /** Lets time pass. Called before each diagnosis. */
-    void tick() {
+    public void tick() {
         ticker.run();
     }
 
@@ -142,7 +143,7 @@ public final class ClusterOffsets {
      *
      * @param known the groups that this proxy or another one already follows
      */
-    void recall(GroupCatalog groups, Set<String> known) {
+    public void recall(GroupCatalog groups, Set<String> known) {
         Duration uptime = Duration.ofNanos(nanoTime.getAsLong() - startNanos);
         if (hasRecalled
                 || mode == Mode.SIDECAR
@@ -164,7 +165,7 @@ public final class ClusterOffsets {
     }
 
     /** Settles which partitions of a group this proxy follows. */
-    void divide(String group) {
+    public void divide(String group) {
         List<Snapshot<GroupOffsets>> snapshots = shared.snapshots(group);
         if (snapshots.isEmpty()
                 || fleet.mayBeOutdated(group)
@@ -186,7 +187,7 @@ public final class ClusterOffsets {
     }
 
     /** Adds the present numbers of an application to its history. */
-    void record(Application application) {
+    public void record(Application application) {
         String name = application.name();
         LagHistory history = histories.use(name);
         if (history == null && application.offsets().lag().isEmpty()) {
@@ -200,7 +201,7 @@ public final class ClusterOffsets {
     }
 
     /** Returns the last hour of a group whose lag has been known, with the latency that its clients have reported. */
-    Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
+    public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
         return Optional.ofNullable(histories.get(group))
                 .map(history -> history.lastHour(reported, clock.instant(), nanoTime.getAsLong()));
     }

@@ -37,7 +37,7 @@ public final class HumanReadable {
     }
 
     /** Returns names such as {@code a, b and c}, or {@code a, b, c and 4 more}. */
-    static String names(List<String> names) {
+    public static String names(List<String> names) {
         if (names.size() < 2) {
             return String.join("", names);
         }

@@ -83,7 +83,7 @@ final class LagHistory {
     private static final class Ring {
         /** A step is read once it has had the time to get its first value. */
         private static final long DELAY_NANOS =
-                Applications.INTERVAL.plusSeconds(1).toNanos();
+                Application.INTERVAL.plusSeconds(1).toNanos();
 
         private final float[] values = new float[LENGTH + 1];
         private long last = Long.MIN_VALUE;

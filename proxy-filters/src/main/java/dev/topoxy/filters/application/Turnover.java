@@ -43,11 +43,11 @@ public record Turnover(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
     public record Client(String id, String address, String instance, Optional<String> processId, OptionalInt thread) {
 
         /** Returns what a restart of the instance does not change. A generated name ends in a part of the process id. */
-        String place() {
+        public String place() {
             return address + " " + instance.replaceFirst(" \\(\\p{XDigit}{8}\\)$", "");
         }
 
-        boolean isInProcessOf(Client other) {
+        public boolean isInProcessOf(Client other) {
             return processId.isPresent() && processId.equals(other.processId);
         }
     }
@@ -77,12 +77,12 @@ public record Turnover(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
         /** Members that join within this time start together, even if each ends at once. */
         private static final Duration SAME_REBALANCE = Duration.ofSeconds(1);
 
-        Duration length() {
+        public Duration length() {
             return Duration.between(start, end);
         }
 
         /** Returns whether this run began when an earlier one was over, rather than beside it. */
-        boolean follows(Run earlier) {
+        public boolean follows(Run earlier) {
             return start.isAfter(earlier.end.minus(OVERLAP))
                     && start.isAfter(earlier.start.plus(earlier.length().dividedBy(2)))
                     && start.isAfter(earlier.start.plus(SAME_REBALANCE));

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Keeps the {@link Turnover} of each group, and shares it with other proxies.  Thread-safe. */
-final class TurnoverLog {
+public final class TurnoverLog {
 
     private static final Duration KEPT = Duration.ofHours(1);
 
@@ -50,7 +50,7 @@ final class TurnoverLog {
     private final InstantSource clock;
 
     /** Creates a log that listens to the groups of a fleet. */
-    TurnoverLog(Fleet fleet, HeapShare groupsShare, InstantSource clock) {
+    public TurnoverLog(Fleet fleet, HeapShare groupsShare, InstantSource clock) {
         this.groups = new BoundedMap<>(groupsShare.part(SHARE_DIVISOR), KEPT, System::nanoTime);
         this.fleet = fleet;
         this.clock = clock;
@@ -60,7 +60,7 @@ final class TurnoverLog {
     }
 
     /** Returns what all proxies have seen, including sidecars that have ended with their instance. */
-    Turnover of(String group) {
+    public Turnover of(String group) {
         return Turnover.of(Stream.concat(Stream.ofNullable(groups.get(group)), elsewhere.all(group).stream())
                 .toList());
     }
@@ -204,7 +204,7 @@ final class TurnoverLog {
     }
 
     /** Extends the runs to the last heartbeats of their members, and forgets what is too old to be part of a loop. */
-    void update(String group) {
+    public void update(String group) {
         if (groups.get(group) == null) {
             return;
         }
@@ -228,7 +228,7 @@ final class TurnoverLog {
     }
 
     /** Notes that a group has got past the record that kept it in a loop. */
-    void settle(String group) {
+    public void settle(String group) {
         change(group, known -> new Turnover(known.runs(), known.rejoins(), clock.instant()));
     }
 

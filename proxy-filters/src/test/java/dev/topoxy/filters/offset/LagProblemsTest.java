@@ -2,10 +2,10 @@ package dev.topoxy.filters.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.application.Applications;
-import dev.topoxy.filters.application.Problem;
-import dev.topoxy.filters.application.Problem.Kind;
-import dev.topoxy.filters.application.TimelineEvent;
+import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.timeline.TimelineEvent;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

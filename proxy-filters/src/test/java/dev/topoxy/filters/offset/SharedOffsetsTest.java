@@ -3,7 +3,7 @@ package dev.topoxy.filters.offset;
 import static dev.topoxy.filters.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.application.Problem;
+import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.offset.Simulation.Proxy;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package dev.topoxy.filters.offset;
 import static dev.topoxy.filters.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.application.Applications.Status;
-import dev.topoxy.filters.application.Diagnosis;
+import dev.topoxy.filters.cluster.Applications.Status;
+import dev.topoxy.filters.diagnosis.Diagnosis;
 import dev.topoxy.filters.fleet.Mode;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,0 +1,56 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds new versions with a changed topology or protocol that wait or were rejected. */
+final class DeploymentDiagnosis {
+
+    private DeploymentDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        return application.deployment().stream()
+                .map(deployment -> deployment.state() == Deployment.State.WAITING
+                        ? waiting(application, deployment)
+                        : refused(application, deployment))
+                .toList();
+    }
+
+    private static Problem refused(Application application, Deployment deployment) {
+        return Problem.of(
+                Kind.DEPLOYMENT_REFUSED,
+                deployment.state().name(),
+                deployment.state() == Deployment.State.REFUSED
+                        ? "The new version was rejected"
+                        : "The new version has waited too long",
+                application
+                        .rejection()
+                        .map(rejection -> rejection.cause() + ". " + rejection.fix())
+                        .or(deployment::reason)
+                        .orElse(""),
+                deployment.since());
+    }
+
+    private static Problem waiting(Application application, Deployment deployment) {
+        List<Optional<String>> known =
+                deployment.oldMembers().stream().map(application::instanceOf).toList();
+        List<String> running = known.stream().allMatch(Optional::isPresent)
+                ? known.stream().flatMap(Optional::stream).distinct().sorted().toList()
+                : deployment.oldInstances();
+        return Problem.of(
+                Kind.DEPLOYMENT_WAITING,
+                "",
+                deployment.switchesProtocol()
+                        ? "The switch to the streams protocol is waiting"
+                        : "A new version is waiting",
+                running.isEmpty()
+                        ? "It starts when all instances of the running version have left."
+                        : "It starts when " + HumanReadable.names(running) + (running.size() == 1 ? " has" : " have")
+                                + " left.",
+                deployment.since());
+    }
+}

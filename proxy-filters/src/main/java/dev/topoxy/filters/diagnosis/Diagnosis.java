@@ -1,0 +1,71 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.group.Membership;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
+public final class Diagnosis {
+
+    /** Finds problems of some kinds. Has no state, and stops returning a problem within 15 seconds of the recovery. */
+    @FunctionalInterface
+    interface Rule {
+
+        /** Returns the problems in no particular order. */
+        List<Problem> find(Application application);
+    }
+
+    /** Rules that report what has been seen. */
+    private static final List<Rule> RULES = List.of(
+            // The brokers say why.
+            ErrorDiagnosis::of,
+            // Records wait.
+            LagDiagnosis::of,
+            // Something repeats.
+            RepetitionDiagnosis::of,
+            // Clients report trouble.
+            MetricsDiagnosis::of,
+            // A classic application has changed its topology.
+            TopologyDiagnosis::of,
+            // A new version does not start.
+            DeploymentDiagnosis::of);
+
+    /** Rules that conclude from missing members, which is only valid if this proxy has forgotten none. */
+    private static final List<Rule> MEMBER_RULES =
+            List.of(RestartDiagnosis::of, StopDiagnosis::of, MembershipDiagnosis::of);
+
+    private Diagnosis() {}
+
+    /**
+     * Returns the problems in no particular order.
+     *
+     * @param membersKnown false if this proxy may have forgotten members, which is not the fault of the application
+     */
+    public static List<Problem> of(Application application, boolean membersKnown) {
+        if (application.discovered().isPresent()) {
+            return DiscoveryDiagnosis.of(application, application.discovered().get());
+        }
+        return Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
+                .flatMap(rule -> rule.find(application).stream())
+                .toList();
+    }
+
+    /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
+    public static boolean isWorking(Application application) {
+        return (application.hasLiveMembers()
+                        || (application.membership().equals(Membership.NONE) && !isStopped(application)))
+                // A client that reads the same records again and again reports a rate, too.
+                && (application.offsets().isKeepingUp(application.time())
+                        || (application.offsets().lag().isEmpty()
+                                && application.consumedPerSecond().orElse(0) > 0));
+    }
+
+    /** Returns whether there is evidence that no instance has run for about a minute. */
+    public static boolean isStopped(Application application) {
+        return application
+                .discovered()
+                .map(DiscoveryDiagnosis::isStopped)
+                .orElseGet(() -> StopDiagnosis.isStopped(application));
+    }
+}

@@ -1,0 +1,187 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+
+/** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
+final class MembershipDiagnosis {
+
+    /** Time for which a removal is reported after its tasks run again, so that each proxy and reader can notice it. */
+    private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(20);
+
+    /** The same if no proxy has seen them run again. Other proxies remember a removal for longer. */
+    private static final Duration REMOVAL_SHOWN = Duration.ofMinutes(30);
+
+    private final Application application;
+    private final List<Problem> problems = new ArrayList<>();
+
+    private MembershipDiagnosis(Application application) {
+        this.application = application;
+    }
+
+    /** Returns the problems in no particular order. */
+    static List<Problem> of(Application application) {
+        MembershipDiagnosis diagnosis = new MembershipDiagnosis(application);
+        // With the classic protocol, an instance that is closed does not leave, so scaling down looks like a crash.
+        if (application.hasLiveMembers()
+                && application.membership().protocol().orElse(Protocol.STREAMS) == Protocol.STREAMS) {
+            diagnosis.findRemovedMembers();
+        }
+        diagnosis.findUnevenTasks();
+        return diagnosis.problems;
+    }
+
+    /** Finds members that the broker removed because of missing heartbeats, and that no new member has replaced. */
+    private void findRemovedMembers() {
+        // After an outage of the broker, members continue without joining again.
+        Set<String> continued = application.membership().members().stream()
+                .map(Member::id)
+                .collect(Collectors.toCollection(HashSet::new));
+        int replacements = 0;
+        for (Rebalance rebalance : application.membership().rebalances()) {
+            if (rebalance.cause() == Cause.JOINED) {
+                replacements += rebalance.members().size();
+                continued.removeAll(rebalance.members());
+            } else if (rebalance.cause() == Cause.TIMED_OUT) {
+                Rebalance removal = without(continued, rebalance);
+                int missing = removal.members().size() - replacements - joinedShortlyBefore(rebalance);
+                replacements = Math.max(0, -missing);
+                if (missing > 0) {
+                    report(removal);
+                }
+            }
+            if (rebalance.isDeparture()) {
+                // These members were in the group until then, so they had continued after any earlier removal.
+                continued.addAll(rebalance.members());
+            }
+        }
+    }
+
+    /** Returns a removal of members without those that continued, and without their instances. */
+    private Rebalance without(Set<String> continued, Rebalance removal) {
+        Set<String> returned = new HashSet<>(removal.members());
+        returned.retainAll(continued);
+        if (returned.isEmpty()) {
+            return removal;
+        }
+        List<String> members = new ArrayList<>(removal.members());
+        members.removeAll(returned);
+        List<String> instances = new ArrayList<>(removal.instances());
+        application.membership().members().stream()
+                .filter(member -> returned.contains(member.id()))
+                .forEach(member -> instances.remove(member.instance()));
+        return new Rebalance(
+                removal.number(),
+                removal.time(),
+                removal.cause(),
+                members,
+                // Some threads of an instance may be missing.
+                instances.isEmpty() ? removal.instances() : instances,
+                // It is unknown which tasks belonged to the missing members.
+                List.of());
+    }
+
+    /** A replacement may join before the broker removes the silent member. */
+    private int joinedShortlyBefore(Rebalance removal) {
+        Instant silentSince = removal.interruptions().stream()
+                .map(Interruption::from)
+                .min(Comparator.naturalOrder())
+                .orElse(removal.time().minus(Duration.ofMinutes(1)));
+        return application.membership().rebalances().stream()
+                .filter(rebalance -> rebalance.cause() == Cause.JOINED
+                        && rebalance.number() < removal.number()
+                        && rebalance.time().isAfter(silentSince))
+                .mapToInt(rebalance -> rebalance.members().size())
+                .sum();
+    }
+
+    private void report(Rebalance removal) {
+        boolean over = removal.interruptions().stream()
+                .allMatch(interruption -> interruption.to().isPresent());
+        Instant lastChange = removal.interruptions().stream()
+                .flatMap(interruption -> interruption.to().stream())
+                .reduce(removal.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        if (!lastChange.plus(over ? AFTER_TAKEOVER : REMOVAL_SHOWN).isAfter(application.time())) {
+            return;
+        }
+        int tasks = removal.tasksMoved();
+        Optional<Duration> longest = removal.interruptions().stream()
+                .map(interruption ->
+                        Duration.between(interruption.from(), interruption.to().orElse(application.time())))
+                .max(Comparator.naturalOrder());
+        String effect = longest.map(time -> over
+                        ? " Its " + HumanReadable.plural(tasks, "task") + " did not run for "
+                                + HumanReadable.duration(time) + " until other members took over."
+                        : " Its " + HumanReadable.plural(tasks, "task") + " stopped " + HumanReadable.duration(time)
+                                + " ago.")
+                .orElse("");
+        problems.add(Problem.of(
+                        Kind.MEMBER_REMOVED,
+                        removal.time().toString(),
+                        HumanReadable.names(removal.instances()) + " disappeared",
+                        "The broker removed "
+                                + HumanReadable.plural(removal.members().size(), "thread") + " of "
+                                + HumanReadable.names(removal.instances()) + " because heartbeats were missing."
+                                + effect
+                                + " Check whether the instance crashed or has lost its connection.",
+                        removal.time())
+                .atMember(removal.members().stream().findFirst()));
+    }
+
+    private void findUnevenTasks() {
+        List<Member> members = application.membership().members();
+        boolean settled = members.stream()
+                .allMatch(member ->
+                        member.tasks().filter(tasks -> tasks.warmup().isEmpty()).isPresent());
+        int tasks = members.stream().mapToInt(member -> member.active().size()).sum();
+        boolean warmingUp = application.membership().nextProbe().isPresent();
+        if (!settled || warmingUp || members.size() < 2 || tasks < members.size()) {
+            return;
+        }
+        List<String> idle = members.stream()
+                .filter(member -> member.active().isEmpty())
+                .map(Member::instance)
+                .distinct()
+                .toList();
+        Member most = members.stream()
+                .max(Comparator.comparingInt(member -> member.active().size()))
+                .orElseThrow();
+        int average = tasks / members.size();
+        if (!idle.isEmpty()) {
+            long threads =
+                    members.stream().filter(member -> member.active().isEmpty()).count();
+            problems.add(Problem.of(
+                    Kind.UNEVEN_TASKS,
+                    "",
+                    threads + " of " + members.size() + " threads have no tasks",
+                    "The others run all " + tasks + ". Check whether " + HumanReadable.names(idle)
+                            + (idle.size() == 1 ? " runs" : " run") + " the same version as the others.",
+                    application.time()));
+        } else if (most.active().size() >= 2 * average + 2) {
+            problems.add(Problem.of(
+                            Kind.UNEVEN_TASKS,
+                            "",
+                            "One thread has " + most.active().size() + " of " + tasks + " tasks",
+                            "It belongs to " + most.instance() + ". The average is " + average
+                                    + ". Restart this instance to spread its tasks.",
+                            application.time())
+                    .atMember(Optional.of(most.id())));
+        }
+    }
+}

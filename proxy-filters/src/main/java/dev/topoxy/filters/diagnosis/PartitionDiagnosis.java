@@ -1,0 +1,145 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.traffic.TopicUse;
+import dev.topoxy.filters.traffic.TopicUse.Size;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds partition counts that do not fit together, under the classic protocol. The leader of the group checks them
+ * itself and dies, so no error crosses the wire. What remains is a join without an assignment, and the counts.
+ */
+final class PartitionDiagnosis {
+    static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
+            + " Add partitions to the smaller one, or call `repartition()` before the join.";
+
+    /** The time for which a leader may compute an assignment without arousing suspicion. */
+    private static final Duration ASSIGNMENT = Duration.ofSeconds(8);
+
+    /** A leader that is alive asks the brokers more often than this, or gives up. */
+    private static final Duration SILENCE = Duration.ofSeconds(20);
+
+    private PartitionDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        Instant since = application.errors().unassignedSince().orElse(null);
+        if (since == null || application.time().isBefore(since.plus(ASSIGNMENT))) {
+            return List.of();
+        }
+        TopicUse use = application.topicUse();
+        List<Size> sources = sizes(use, TopicUse.Kind.SUBSCRIBED, since);
+        List<Size> described = sizes(use, TopicUse.Kind.DESCRIBED, since);
+        return internalTopic(application, sources, described, since)
+                .or(() -> joinedTopics(application, sources, described, since))
+                .stream()
+                .toList();
+    }
+
+    /** Returns the topics of the failed rebalances. Times of different proxies may differ a little. */
+    private static List<Size> sizes(TopicUse use, TopicUse.Kind kind, Instant since) {
+        return use.topics(kind, since.minusSeconds(1)).stream()
+                .flatMap(topic -> use.size(topic).stream())
+                .toList();
+    }
+
+    /** A changelog has as many partitions as the largest source of its subtopology, and so has a repartition topic by default. */
+    private static Optional<Problem> internalTopic(
+            Application application, List<Size> sources, List<Size> described, Instant since) {
+        List<Size> changelogs = described.stream()
+                .filter(topic -> InternalTopics.isChangelog(application.name(), topic.topic()))
+                .toList();
+        // The leader gets to the changelogs only if the repartition topics fit.
+        List<Size> suspects = changelogs.isEmpty()
+                ? described.stream()
+                        .filter(topic -> application.isInternal(topic.topic()))
+                        .toList()
+                : changelogs;
+        if (!hasDied(application, since)) {
+            return Optional.empty();
+        }
+        return suspects.stream()
+                .sorted(Comparator.comparing(topic -> fitsAny(topic, sources)))
+                .flatMap(topic -> needed(topic, sources).stream()
+                        .map(needed -> tooFew(application, topic.topic(), topic.partitions(), needed, since)))
+                .findFirst();
+    }
+
+    private static boolean fitsAny(Size topic, List<Size> sources) {
+        return sources.stream()
+                .anyMatch(source -> !source.topic().equals(topic.topic()) && source.partitions() == topic.partitions());
+    }
+
+    /** Returns the numbers of partitions that a topic may need, unless it may be right as it is. */
+    private static Optional<String> needed(Size topic, List<Size> sources) {
+        List<Size> different = sources.stream()
+                .filter(source -> source.partitions() != topic.partitions())
+                .toList();
+        List<Size> changed = different.stream()
+                .filter(source -> source.whenAssigned().orElse(0) == topic.partitions())
+                .toList();
+        return (changed.isEmpty() && !fitsAny(topic, sources) ? different : changed)
+                .stream()
+                        .map(Size::partitions)
+                        .distinct()
+                        .sorted()
+                        .map(String::valueOf)
+                        .reduce((one, other) -> one + " or " + other);
+    }
+
+    /** Returns whether the leader has ended or started over. A slow one does neither. */
+    private static boolean hasDied(Application application, Instant since) {
+        Instant lastAsked = application.topicUse().adminSeen().orElse(since);
+        return application.errors().hasJoinedAfter(since.plusSeconds(1))
+                || !application.time().isBefore(lastAsked.plus(ASSIGNMENT));
+    }
+
+    /** The leader checks joined topics before it describes any changelog. Which of the inputs are joined is unknown. */
+    private static Optional<Problem> joinedTopics(
+            Application application, List<Size> sources, List<Size> described, Instant since) {
+        List<Size> inputs = sources.stream()
+                .filter(source -> !application.isInternal(source.topic()))
+                .toList();
+        boolean neverWorked =
+                inputs.stream().anyMatch(input -> input.whenAssigned().orElse(0) != input.partitions());
+        if (!described.isEmpty()
+                || !neverWorked
+                || application.membership().isPlainConsumer()
+                || inputs.stream().map(Size::partitions).distinct().count() < 2
+                || application.time().isBefore(since.plus(SILENCE))) {
+            return Optional.empty();
+        }
+        List<String> counts = inputs.stream()
+                .map(input -> input.topic() + " has " + input.partitions())
+                .toList();
+        return Optional.of(Problem.of(
+                Problem.Kind.PARTITION_MISMATCH,
+                "inputs",
+                "Joined topics probably have different numbers of partitions",
+                "The application stops while it assigns its tasks, and " + HumanReadable.names(counts) + ". "
+                        + JOIN_ADVICE,
+                since));
+    }
+
+    /** Returns the problem of an internal topic that no longer fits its input. */
+    static Problem tooFew(Application application, String topic, int partitions, String needed, Instant since) {
+        return Problem.of(
+                        Problem.Kind.PARTITION_MISMATCH,
+                        topic,
+                        (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
+                                + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
+                        "The number of partitions of its input has changed, so keys have moved to other tasks than"
+                                + " their"
+                                + " state."
+                                + " Stop"
+                                + " " + application.name() + ", reset it with kafka-streams-application-reset.sh,"
+                                + " and delete its local state. The reset deletes all of its state.",
+                        since)
+                .inTopic(topic);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The results of the diagnoses of one cluster. One thread updates them, while others read. */
+public final class ProblemTracker {
+
+    private static final Duration EXPIRY = Duration.ofHours(1);
+
+    /** Time that applications get to join again and commit, after the proxy has missed some time. */
+    private static final Duration CATCH_UP = Duration.ofMinutes(1);
+
+    private final BoundedMap<String, ProblemHistory> histories;
+    private final DropRhythm drops;
+    private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
+    private volatile Set<String> working = Set.of();
+    private Instant interruptedAt = Instant.EPOCH;
+
+    public ProblemTracker(String cluster, HeapShare share) {
+        histories = new BoundedMap<>(share, EXPIRY, System::nanoTime);
+        drops = new DropRhythm(share);
+        subscribe(new ProblemLog(cluster));
+    }
+
+    public void subscribe(Consumer<ProblemEvent> listener) {
+        listeners.add(listener);
+    }
+
+    /** Ignores new problems for a while. */
+    public void interrupted(Instant time) {
+        interruptedAt = time;
+    }
+
+    /** Records the problems that an application has now, and tells the listeners what has changed. */
+    public void update(Application application, List<Problem> found, Lineage lineage) {
+        String name = application.name();
+        ProblemHistory before = history(name);
+        boolean catchingUp = application.time().isBefore(interruptedAt.plus(CATCH_UP));
+        ProblemHistory after = before.after(
+                found.stream()
+                        .filter(problem -> problem.kind() != Kind.RECORDS_DROPPED || !drops.haveEnded(application))
+                        // A loss is no illusion of the pause, and may be over before the others are reported again.
+                        .filter(problem -> !catchingUp
+                                || problem.kind() == Kind.RECORDS_LOST
+                                || before.find(problem).isPresent())
+                        .map(problem -> problem.kind().delaysOthers()
+                                ? problem.affecting(before.find(problem)
+                                        .map(entry -> entry.problem().affects())
+                                        .orElseGet(() -> lineage.affectedBy(name)))
+                                : problem)
+                        .toList(),
+                application.time());
+        if (after.isEmpty()) {
+            histories.remove(name);
+        } else {
+            histories.put(name, after);
+        }
+        after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
+    }
+
+    private ProblemHistory history(String application) {
+        return Objects.requireNonNullElse(histories.get(application), ProblemHistory.NONE);
+    }
+
+    /** Returns the problems of an application, the leading one first. */
+    public List<Problem> reported(String application) {
+        return history(application).reported();
+    }
+
+    public List<Kind> exported(String application) {
+        return history(application).exported();
+    }
+
+    /** Returns the applications that have problems to export. */
+    public List<String> applications() {
+        return histories.keys();
+    }
+
+    public Map<Kind, Integer> counts(Predicate<String> applications) {
+        Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+        histories.entries().stream()
+                .filter(entry -> applications.test(entry.getKey()))
+                .forEach(entry -> entry.getValue().exported().forEach(kind -> counts.merge(kind, 1, Integer::sum)));
+        return counts;
+    }
+
+    /** Replaces the applications that evidently process their records, or have none waiting. */
+    public void working(Set<String> applications) {
+        working = applications;
+    }
+
+    public boolean isWorking(String application) {
+        return working.contains(application);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The partitions in which an application has been without progress for the longest time. If a record keeps it in a loop,
+ * it is in one of them. A failure ends all tasks of a thread, so there may be several.
+ *
+ * @param partitions at least one
+ * @param since time of the last progress
+ * @param suspects number of records from the committed offset on, among which a failure before the next commit must be
+ */
+public record Standstill(List<PartitionOffsets> partitions, Instant since, long suspects) {
+
+    /** Time that may pass until the proxy learns that records wait. */
+    private static final Duration NOTICED_AFTER = Duration.ofSeconds(30);
+
+    /** Partitions whose last commits are this close have stopped together. */
+    private static final Duration TOGETHER = Duration.ofSeconds(5);
+
+    private static final int MIN_SUSPECTS = 100;
+
+    /** Returns the standstill of an application, unless no record waits. */
+    static Optional<Standstill> of(Application application) {
+        Instant now = application.time();
+        List<PartitionOffsets> waiting = application.offsets().partitions().stream()
+                .filter(partition -> partition.lag().orElse(0) > 0)
+                .toList();
+        return waiting.stream()
+                .map(partition -> since(partition, now))
+                .min(Comparator.naturalOrder())
+                .map(since -> {
+                    List<PartitionOffsets> longest = waiting.stream()
+                            .filter(partition -> since(partition, now).isBefore(since.plus(TOGETHER)))
+                            .toList();
+                    PartitionOffsets first = longest.get(0);
+                    double uncommitted = first.arrivingPerSecond().orElse(0)
+                            * application.offsets().commitInterval().toSeconds();
+                    return new Standstill(
+                            longest, since, Math.min(backlog(first).records(), MIN_SUSPECTS + (long) uncommitted));
+                });
+    }
+
+    private static Instant since(PartitionOffsets partition, Instant now) {
+        Instant waiting = now.minus(backlog(partition).stalled());
+        Instant earliest = waiting.minus(NOTICED_AFTER);
+        Instant committed =
+                partition.commit().map(PartitionOffsets.Commit::since).orElse(earliest);
+        return committed.isBefore(earliest) ? earliest : committed.isAfter(waiting) ? waiting : committed;
+    }
+
+    private static Backlog backlog(PartitionOffsets partition) {
+        return partition.backlog().orElseThrow();
+    }
+
+    /** Returns whether the application has committed past the offset that a problem names. */
+    public static boolean hasEnded(Problem problem, Application application) {
+        return problem.kind().isLoop()
+                && problem.offset().isPresent()
+                && application.offsets().partitions().stream()
+                        .filter(each -> problem.topic().equals(Optional.of(each.topic()))
+                                && problem.partition().equals(OptionalInt.of(each.partition())))
+                        .flatMap(each -> each.commit().stream())
+                        .anyMatch(commit -> commit.offset() > problem.offset().getAsLong());
+    }
+
+    /** Returns whether the application has ever committed in the first partition. */
+    boolean hasCommitted() {
+        return partitions.get(0).commit().isPresent();
+    }
+
+    /** Returns words such as {@code offset 939 of payments, partition 0}. */
+    String position() {
+        return position(partitions.get(0));
+    }
+
+    private static String position(PartitionOffsets partition) {
+        return "offset " + backlog(partition).offset() + " of " + partition.topic() + ", partition "
+                + partition.partition();
+    }
+
+    /** Returns a sentence that says where else the record may be, after a space. Empty for a single partition. */
+    String alternatives() {
+        List<String> others =
+                partitions.stream().skip(1).map(Standstill::position).toList();
+        return others.isEmpty()
+                ? ""
+                : " It also stands at " + String.join("; ", others.subList(0, Math.min(3, others.size())))
+                        + (others.size() > 3
+                                ? "; and in " + HumanReadable.plural(others.size() - 3L, "more partition")
+                                : "")
+                        + ", so the record may be there.";
+    }
+
+    /** Returns a problem with the position, and with the command that shows the suspect records. */
+    Problem locate(Problem problem, Application application) {
+        PartitionOffsets first = partitions.get(0);
+        long offset = backlog(first).offset();
+        return problem.inTopic(first.topic())
+                .inPartition(OptionalInt.of(first.partition()))
+                .atOffset(offset)
+                .inTask(application.taskOf(first.topic(), first.partition()))
+                .withCommand(ShellCommand.SHOW_RECORDS, first.topic(), first.partition(), offset, suspects);
+    }
+}

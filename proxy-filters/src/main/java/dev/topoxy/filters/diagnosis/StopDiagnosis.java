@@ -1,0 +1,182 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Turnover.Run;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Rebalance;
+import dev.topoxy.filters.group.Rebalance.Cause;
+import dev.topoxy.filters.group.Rebalance.Interruption;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds applications without members. That is a problem if records wait for them. */
+final class StopDiagnosis {
+
+    /** Time that the restart of a single instance may take. */
+    private static final Duration RESTART = Duration.ofSeconds(45);
+
+    /** After an instance has ended without leaving, its successor waits for the end of the session to be accepted. */
+    private static final Duration SILENCE = Duration.ofSeconds(60);
+
+    /** Time after which a process that was stopped no longer reports metrics. */
+    private static final Duration GONE = Duration.ofSeconds(45);
+
+    private final Application application;
+    private final Membership membership;
+    private final GroupOffsets offsets;
+
+    /** The last change, if it was that members left or fell silent. */
+    private final Optional<Rebalance> departure;
+
+    private StopDiagnosis(Application application) {
+        this.application = application;
+        membership = application.membership();
+        offsets = application.offsets();
+        departure = membership.rebalances().stream()
+                .findFirst()
+                .filter(last -> last.cause() == Cause.LEFT || last.cause() == Cause.TIMED_OUT);
+    }
+
+    static List<Problem> of(Application application) {
+        if (mayRun(application) || GroupRegistry.isSingleUse(application.name())) {
+            return List.of();
+        }
+        StopDiagnosis diagnosis = new StopDiagnosis(application);
+        return diagnosis.lastSignOfLife().or(diagnosis::waitingSince).flatMap(diagnosis::find).stream()
+                .toList();
+    }
+
+    /** Returns whether no instance has run for a while, whether or not records wait. */
+    static boolean isStopped(Application application) {
+        // Without current offsets, the members may have moved to another proxy.
+        if (mayRun(application) || application.offsets().lag().isEmpty()) {
+            return false;
+        }
+        StopDiagnosis diagnosis = new StopDiagnosis(application);
+        return !(diagnosis.hasLeft() && diagnosis.isStillRunning())
+                && Stream.concat(
+                                diagnosis.lastSignOfLife().stream(),
+                                application.offsets().partitions().stream().map(PartitionOffsets::readAt))
+                        .allMatch(diagnosis::isLongAgo);
+    }
+
+    private static boolean mayRun(Application application) {
+        return application.hasLiveMembers()
+                || application.offsets().runsElsewhere()
+                || application.consumedPerSecond().orElse(0) > 0;
+    }
+
+    private boolean hasLeft() {
+        return membership.members().isEmpty()
+                && departure.filter(last -> last.cause() == Cause.LEFT).isPresent();
+    }
+
+    private boolean isLongAgo(Instant signOfLife) {
+        // A group without members, such as that of a Flink job, only shows itself when it commits.
+        Duration pause = membership.equals(Membership.NONE)
+                ? SILENCE.plus(offsets.commitInterval().multipliedBy(2))
+                : hasLeft() ? RESTART : SILENCE;
+        return !signOfLife.plus(pause).isAfter(application.time());
+    }
+
+    private Optional<Problem> find(Instant since) {
+        if (!isLongAgo(since)) {
+            return Optional.empty();
+        }
+        if (hasLeft() && isStillRunning()) {
+            return Optional.of(Problem.of(
+                    Kind.NO_PROGRESS,
+                    "left",
+                    "All " + (membership.isPlainConsumer() ? "consumers" : "threads") + " have left the group",
+                    "They did not poll within max.poll.interval.ms, so nothing is processed. Take a thread dump:"
+                            + " the application probably waits for another system.",
+                    since));
+        }
+        String advice = hasLeft()
+                ? "The instances have left the group. Start them again. If nobody stopped them, their log has an"
+                        + " exception."
+                : "No instance sends heartbeats. Check whether they were stopped, have crashed or cannot reach the"
+                        + " brokers.";
+        // A proxy that has started later does not know when it stopped.
+        String title = lastSignOfLife().isEmpty()
+                ? "Stopped"
+                : "Stopped " + HumanReadable.duration(Duration.between(since, application.time())) + " ago";
+        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + " " + advice, since));
+    }
+
+    private Optional<Instant> lastSignOfLife() {
+        Stream<Instant> departed = departure.stream()
+                .map(last -> last.interruptions().stream()
+                        .map(Interruption::from)
+                        .max(Comparator.naturalOrder())
+                        .orElse(
+                                last.cause() == Cause.LEFT
+                                        ? last.time()
+                                        : last.time().minus(SILENCE)));
+        return Stream.of(
+                        membership.members().stream().map(Member::lastSeen),
+                        departed,
+                        application.turnover().runs().stream().map(Run::end),
+                        offsets.lastCommit().stream(),
+                        offsets.lastProgress().stream())
+                .flatMap(times -> times)
+                .max(Comparator.naturalOrder());
+    }
+
+    private Optional<Instant> waitingSince() {
+        return backlogs().map(Backlog::stalled).max(Comparator.naturalOrder()).map(application.time()::minus);
+    }
+
+    private Stream<Backlog> backlogs() {
+        return offsets.partitions().stream().flatMap(partition -> partition.backlog().stream());
+    }
+
+    private boolean isStillRunning() {
+        // The last report of a process that was stopped says that it runs, too.
+        boolean reports = application.metrics().processes().stream()
+                .anyMatch(process -> process.state() != State.STOPPING
+                        && process.state() != State.FAILED
+                        && process.reportedAt().isAfter(application.time().minus(GONE)));
+        return reports
+                || application.turnover().runs().stream()
+                        .max(Comparator.comparing(Run::end))
+                        .flatMap(Run::left)
+                        .equals(Optional.of(Trigger.POLL_TIMEOUT));
+    }
+
+    /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
+    private Optional<String> waiting() {
+        // In a partition that no proxy has seen being read, a single offset may be the marker of a transaction.
+        long markers = lastSignOfLife().isEmpty() ? 1 : 0;
+        // Members that do not use a proxy would commit them in this time.
+        if (backlogs()
+                .anyMatch(backlog ->
+                        backlog.records() > markers && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
+            long records = backlogs().mapToLong(Backlog::records).sum();
+            return Optional.of((offsets.lag().isPresent() ? "" : "At least ")
+                    + HumanReadable.plural(records, "record")
+                    + (records == 1 ? " waits." : " wait."));
+        }
+        // A Streams application is meant to run all the time, but a plain consumer may be a job that has finished.
+        boolean wasWhole = departure
+                .filter(last ->
+                        membership.processes().orElse(0) <= last.instances().size())
+                .isPresent();
+        return offsets.lag().isEmpty() && wasWhole && !membership.isPlainConsumer()
+                ? Optional.of("It is unknown how many records wait.")
+                : Optional.empty();
+    }
+}

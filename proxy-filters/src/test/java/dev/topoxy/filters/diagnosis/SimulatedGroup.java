@@ -1,0 +1,185 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.TurnoverLog;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.MemberEvent.Join;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.MemberEvent.Profile;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.ReportedMetrics;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.traffic.GroupErrors;
+import dev.topoxy.filters.traffic.TopicUse;
+import dev.topoxy.filters.traffic.Transactions;
+import dev.topoxy.filters.traffic.Transactions.Abort;
+import dev.topoxy.filters.version.TopologyState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/** A group whose members come and go in simulated time. It is diagnosed after each second. */
+public final class SimulatedGroup {
+
+    static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(15);
+
+    public Instant now = ReportedMetrics.NOW;
+    Protocol protocol = Protocol.STREAMS;
+    GroupKind kind = GroupKind.STREAMS;
+    Optional<Instant> nextProbe = Optional.empty();
+    Supplier<GroupOffsets> offsets = () -> Offsets.group(Offsets.partition("payments", 0, 5_000, 5_000, now, now));
+
+    /** All that has been found so far. */
+    final List<Problem> found = new ArrayList<>();
+
+    private final String name;
+    private final GroupRegistry groups = new GroupRegistry(
+            HeapShare.unlimited(),
+            () -> Duration.between(ReportedMetrics.NOW, now).toNanos(),
+            () -> now);
+    private final Fleet fleet = Fleet.of(groups);
+    private final TurnoverLog turnover = new TurnoverLog(fleet, HeapShare.unlimited(), () -> now);
+    private final List<Origin> running = new ArrayList<>();
+    private final List<Abort> aborts = new ArrayList<>();
+    private int members;
+
+    public SimulatedGroup(String name) {
+        this.name = name;
+    }
+
+    /** From now on, records wait in the given partitions, and their offset 939 is never committed. */
+    void getStuck(int... partitions) {
+        Instant since = now;
+        offsets = () -> Offsets.group(Arrays.stream(partitions)
+                .mapToObj(partition -> Offsets.partition("payments", partition, 939, 2_000, since, now))
+                .toArray(PartitionOffsets[]::new));
+    }
+
+    /** Starts a stream thread in a process whose client id is generated. */
+    public Origin start(int process, int thread) {
+        String processId = "%08x-1111-2222-3333-0123456789ab".formatted(process);
+        return start(name + "-" + processId + "-StreamThread-" + thread + "-consumer", Optional.of(processId));
+    }
+
+    public Origin start(String clientId, Optional<String> processId) {
+        String member = "member-" + ++members;
+        Origin origin = new Origin(
+                name,
+                member,
+                protocol,
+                new ConnectionId(member),
+                Client.of(new TestClient(clientId, TestClient.ALICE.principal())));
+        join(origin, Trigger.STARTED, processId);
+        return origin;
+    }
+
+    void rejoin(Origin member, Trigger trigger) {
+        join(member, trigger, Optional.empty());
+    }
+
+    private void join(Origin member, Trigger trigger, Optional<String> processId) {
+        Join join = new Join(
+                kind,
+                trigger,
+                new Profile(processId, Optional.empty(), Optional.empty(), List.of()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(MAX_POLL_INTERVAL),
+                false);
+        groups.record(new MemberEvent.Accepted(
+                member, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+        running.remove(member);
+        running.add(member);
+    }
+
+    public void leave(Origin member) {
+        leave(member, Trigger.UNKNOWN);
+    }
+
+    public void leave(Origin member, Trigger trigger) {
+        running.remove(member);
+        groups.record(new MemberEvent.Left(member, trigger));
+    }
+
+    /** Lets a member learn that the broker has removed it. */
+    void fence(Origin member) {
+        running.remove(member);
+        groups.record(new MemberEvent.Rejected(member, Errors.UNKNOWN_MEMBER_ID));
+    }
+
+    void kill(Origin member) {
+        running.remove(member);
+    }
+
+    void abortTransaction() {
+        aborts.add(new Abort("tx-0", "shop-0", now, 0, false));
+    }
+
+    public void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            now = now.plusSeconds(1);
+            running.forEach(member -> groups.record(MemberEvent.Accepted.alive(member, 1)));
+            found.addAll(problems());
+        }
+    }
+
+    public Application application() {
+        turnover.update(name);
+        Membership known = fleet.membership(name);
+        return new Application(
+                name,
+                now,
+                new Membership(
+                        known.members(),
+                        known.rebalances(),
+                        known.processes(),
+                        known.protocol(),
+                        known.kind(),
+                        nextProbe),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                TopologyState.NONE,
+                offsets.get(),
+                turnover.of(name),
+                TopicUse.NONE,
+                new GroupErrors(
+                        List.of(),
+                        List.of(),
+                        new Transactions(0, Optional.empty(), aborts),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()),
+                Optional.empty());
+    }
+
+    /** Returns the problems with members, the leading one first. */
+    List<Problem> problems() {
+        Application application = application();
+        return Stream.of(
+                        RestartDiagnosis.of(application),
+                        RepetitionDiagnosis.of(application),
+                        StopDiagnosis.of(application))
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Problem::kind))
+                .toList();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.topoxy.filters.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.testkit.Offsets;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StopDiagnosisTest {
+
+    private final SimulatedGroup shop = new SimulatedGroup("shop");
+
+    @Test
+    void an_application_is_stopped_while_records_wait_for_it() {
+        shop.leave(shop.start(1, 1));
+        shop.getStuck(0);
+        shop.pass(40);
+        assertThat(shop.found).as("during a restart").isEmpty();
+
+        shop.pass(500);
+        assertThat(shop.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.title()).isEqualTo("Stopped 9 min ago");
+            assertThat(problem.text()).startsWith("1,061 records wait.");
+        });
+
+        shop.start(2, 1);
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void an_application_that_falls_silent_is_not_working_and_soon_stopped() {
+        Origin member = shop.start(1, 1);
+        assertThat(Diagnosis.isWorking(shop.application())).isTrue();
+        shop.kill(member);
+        shop.getStuck(0);
+        shop.pass(35);
+        assertThat(Diagnosis.isWorking(shop.application())).isFalse();
+        shop.pass(30);
+        assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
+    }
+
+    @Test
+    void a_job_with_nothing_waiting_is_no_alarm() {
+        Instant end = shop.now;
+        shop.offsets = () -> Offsets.group(Offsets.partition("payments", 0, 939, 939, end, shop.now));
+        shop.leave(shop.start(1, 1));
+        shop.pass(600);
+        assertThat(shop.found).isEmpty();
+    }
+
+    @Test
+    void a_console_consumer_that_was_closed_is_no_alarm() {
+        SimulatedGroup console = new SimulatedGroup("console-consumer-4711");
+        console.leave(console.start("console-consumer", Optional.empty()));
+        console.getStuck(0);
+        console.pass(600);
+        assertThat(console.found).isEmpty();
+    }
+
+    @Test
+    void an_application_that_commits_without_this_proxy_has_not_stopped() {
+        shop.leave(shop.start(1, 1));
+        shop.offsets =
+                () -> Offsets.group(Offsets.partition("payments", 0, 939, 2_000, shop.now.minusSeconds(29), shop.now));
+        shop.pass(600);
+        assertThat(shop.found).isEmpty();
+    }
+
+    @Test
+    void a_streams_application_is_stopped_also_if_its_lag_is_unknown() {
+        shop.offsets = () -> GroupOffsets.NONE;
+        shop.leave(shop.start(1, 1));
+        shop.pass(60);
+        assertThat(shop.problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.text()).startsWith("It is unknown how many records wait."));
+    }
+
+    @Test
+    void a_consumer_that_left_because_it_is_blocked_has_not_stopped() {
+        shop.protocol = Protocol.CLASSIC;
+        shop.kind = GroupKind.CONSUMER;
+        shop.leave(shop.start("consumer-shop-1", Optional.empty()), Trigger.POLL_TIMEOUT);
+        shop.getStuck(0);
+        shop.pass(60);
+        assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.NO_PROGRESS);
+    }
+}
