@@ -40,7 +40,7 @@ public record ApplicationDetails(
         List<StoreSize> stores,
         List<String> storeNames,
         List<TaskState> taskStates,
-        List<MemberState> members,
+        List<MemberDetails> members,
         List<RebalanceEntry> rebalances,
         @Nullable Instant nextProbe,
         @Nullable NewVersion deployment,
@@ -59,7 +59,7 @@ public record ApplicationDetails(
                 StoreSize.all(application),
                 names.map(UsedNames::stores).orElse(List.of()),
                 TaskState.all(application, cluster.problems(name)),
-                MemberState.all(application),
+                MemberDetails.all(application),
                 application.membership().rebalances().stream()
                         .map(each -> RebalanceEntry.of(application, each))
                         .toList(),

@@ -5,7 +5,7 @@ import dev.topoxy.app.api.ApplicationList;
 import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.TaskCount;
-import dev.topoxy.app.api.MemberState;
+import dev.topoxy.app.api.MemberDetails;
 import dev.topoxy.filters.application.HumanReadable;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,9 +151,9 @@ final class TopScreen {
                     lines.addAll(Terminal.wrapped("  ", note, width));
                 });
         lines.add("");
-        int nameWidth = nameWidth(details.members().stream().map(MemberState::instance), width);
+        int nameWidth = nameWidth(details.members().stream().map(MemberDetails::instance), width);
         lines.add(MEMBER_ROW.formatted(column("INSTANCE", nameWidth), "THREAD", "BUSY", "ACTIVE TASKS"));
-        for (MemberState member : details.members()) {
+        for (MemberDetails member : details.members()) {
             Double busy = member.busy();
             lines.add(MEMBER_ROW.formatted(
                     column(member.instance(), nameWidth),

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param waitingSince time since which a member of a new version waits
  */
-public record MemberState(
+public record MemberDetails(
         String member,
         String instance,
         @Nullable String process,
@@ -46,7 +46,7 @@ public record MemberState(
         @Nullable Instant waitingSince) {
 
     /** Returns the members of an application, sorted by instance and thread. */
-    static List<MemberState> all(Application application) {
+    static List<MemberDetails> all(Application application) {
         Map<String, StreamThread> threads = new HashMap<>();
         application.metrics().threads().forEach(thread -> threads.put(thread.memberId(), thread));
         Map<String, Member> members = new HashMap<>();
@@ -57,7 +57,7 @@ public record MemberState(
                 .forEach((task, id) ->
                         tasks.computeIfAbsent(id, first -> new ArrayList<>()).add(task));
 
-        Map<String, MemberState> states = new TreeMap<>();
+        Map<String, MemberDetails> states = new TreeMap<>();
         Stream.concat(members.keySet().stream(), threads.keySet().stream())
                 .distinct()
                 .forEach(id -> states.put(
@@ -72,13 +72,13 @@ public record MemberState(
                 .deployment()
                 .ifPresent(next -> next.newMembers().forEach(each -> states.put(each.memberId(), waiting(each))));
         return states.values().stream()
-                .sorted(Comparator.comparing(MemberState::instance)
+                .sorted(Comparator.comparing(MemberDetails::instance)
                         .thenComparingInt(state -> Objects.requireNonNullElse(state.thread, Integer.MAX_VALUE))
                         .thenComparing(state -> state.waitingSince != null))
                 .toList();
     }
 
-    private static MemberState of(
+    private static MemberDetails of(
             Application application,
             String id,
             Optional<Member> member,
@@ -89,7 +89,7 @@ public record MemberState(
                 .orElse("");
         Optional<Tasks> tasks = member.flatMap(Member::tasks);
         OptionalDouble busy = thread.map(StreamThread::busy).orElse(OptionalDouble.empty());
-        return new MemberState(
+        return new MemberDetails(
                 id,
                 member.map(Member::instance).orElseGet(() -> Member.instance(clientId)),
                 member.flatMap(Member::processId).orElse(null),
@@ -113,9 +113,9 @@ public record MemberState(
                 null);
     }
 
-    private static MemberState waiting(Deployment.NewMember member) {
+    private static MemberDetails waiting(Deployment.NewMember member) {
         String clientId = member.clientId();
-        return new MemberState(
+        return new MemberDetails(
                 member.memberId(),
                 member.instance(),
                 member.processId(),
