@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
+import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Protocol;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
  * A snapshot of what this proxy knows about one application. Names are untrusted text from clients.
  *
  * @param name consumer group, which is the {@code application.id} of a Streams application
+ * @param observed the time for which no facts are missing
  * @param membership members that send Streams heartbeats through this proxy
  * @param reported metrics of the clients, if they report any
  * @param history lag and rates of the last hour
@@ -56,6 +58,7 @@ import java.util.stream.Stream;
 public record Application(
         String name,
         Instant time,
+        ObservedPeriod observed,
         Membership membership,
         Optional<ApplicationMetrics> reported,
         Optional<MetricsHistory> history,
@@ -71,14 +74,15 @@ public record Application(
     /** Time between two snapshots that are diagnosed. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** Covers the interval of heartbeats, and that of the summaries of other proxies. */
-    private static final Duration LAST_HEARTBEAT = Duration.ofSeconds(30);
-
     /** More than two heartbeats of the classic protocol, and less than the default timeout of a transaction. */
     private static final Duration MISSED_HEARTBEATS = Duration.ofSeconds(8);
 
     private static final ApplicationMetrics NO_METRICS =
             new ApplicationMetrics(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+    public static Builder builder(String name, Instant time) {
+        return new Builder(name, time);
+    }
 
     /** Returns the reported metrics, or empty lists if there are none. */
     public ApplicationMetrics metrics() {
@@ -98,8 +102,20 @@ public record Application(
 
     /** Returns whether a member sends heartbeats. One that has ended without leaving stays until its session is over. */
     public boolean hasLiveMembers() {
+        return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());
+    }
+
+    public MemberState stateOf(Member member) {
+        return MemberState.of(member, observed);
+    }
+
+    /** Returns the state of a member, which is gone if the group does not list it. */
+    public MemberState stateOf(String memberId) {
         return membership.members().stream()
-                .anyMatch(member -> member.lastSeen().plus(LAST_HEARTBEAT).isAfter(time));
+                .filter(member -> member.id().equals(memberId))
+                .findFirst()
+                .map(this::stateOf)
+                .orElse(MemberState.GONE);
     }
 
     /**
@@ -305,5 +321,100 @@ public record Application(
     /** Returns what happened in a rebalance. */
     public String describe(Rebalance rebalance) {
         return RebalanceText.of(rebalance, membership);
+    }
+
+    /** Builds an {@link Application}. What is not set is unknown. */
+    public static final class Builder {
+        private final String name;
+        private final Instant time;
+        private ObservedPeriod observed;
+        private Membership membership = Membership.NONE;
+        private Optional<ApplicationMetrics> reported = Optional.empty();
+        private Optional<MetricsHistory> history = Optional.empty();
+        private Optional<Deployment> deployment = Optional.empty();
+        private TopologyState topology = TopologyState.NONE;
+        private GroupOffsets offsets = GroupOffsets.NONE;
+        private Turnover turnover = Turnover.NONE;
+        private TopicUse topicUse = TopicUse.NONE;
+        private GroupErrors errors = GroupErrors.NONE;
+        private Optional<DiscoveredGroup> discovered = Optional.empty();
+
+        private Builder(String name, Instant time) {
+            this.name = name;
+            this.time = time;
+            this.observed = ObservedPeriod.until(time);
+        }
+
+        public Builder observed(ObservedPeriod observed) {
+            this.observed = observed;
+            return this;
+        }
+
+        public Builder membership(Membership membership) {
+            this.membership = membership;
+            return this;
+        }
+
+        public Builder reported(Optional<ApplicationMetrics> reported) {
+            this.reported = reported;
+            return this;
+        }
+
+        public Builder history(Optional<MetricsHistory> history) {
+            this.history = history;
+            return this;
+        }
+
+        public Builder deployment(Optional<Deployment> deployment) {
+            this.deployment = deployment;
+            return this;
+        }
+
+        public Builder topology(TopologyState topology) {
+            this.topology = topology;
+            return this;
+        }
+
+        public Builder offsets(GroupOffsets offsets) {
+            this.offsets = offsets;
+            return this;
+        }
+
+        public Builder turnover(Turnover turnover) {
+            this.turnover = turnover;
+            return this;
+        }
+
+        public Builder topicUse(TopicUse topicUse) {
+            this.topicUse = topicUse;
+            return this;
+        }
+
+        public Builder errors(GroupErrors errors) {
+            this.errors = errors;
+            return this;
+        }
+
+        public Builder discovered(Optional<DiscoveredGroup> discovered) {
+            this.discovered = discovered;
+            return this;
+        }
+
+        public Application build() {
+            return new Application(
+                    name,
+                    time,
+                    observed,
+                    membership,
+                    reported,
+                    history,
+                    deployment,
+                    topology,
+                    offsets,
+                    turnover,
+                    topicUse,
+                    errors,
+                    discovered);
+        }
     }
 }

@@ -396,21 +396,21 @@ public final class Applications {
     private Application application(String name) {
         Optional<MetricsHistory> reported = metrics.history(name);
         Optional<DiscoveredGroup> discovered = discovered().find(name);
-        return new Application(
-                name,
-                clock.instant().truncatedTo(ChronoUnit.SECONDS),
-                discovered
+        return Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
+                .observed(fleet.observed(name))
+                .membership(discovered
                         .map(DiscoveredGroup::membership)
-                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)),
-                metrics.current(name),
-                offsets.lastHour(name, reported).or(() -> reported),
-                groups.deployment(name),
-                groups.topologyState(name),
-                discovered.isPresent() ? discovered().offsets(name) : offsets.find(name),
-                turnover.of(name),
-                traffic.topicUse(name),
-                traffic.errors(name),
-                discovered);
+                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)))
+                .reported(metrics.current(name))
+                .history(offsets.lastHour(name, reported).or(() -> reported))
+                .deployment(groups.deployment(name))
+                .topology(groups.topologyState(name))
+                .offsets(discovered.isPresent() ? discovered().offsets(name) : offsets.find(name))
+                .turnover(turnover.of(name))
+                .topicUse(traffic.topicUse(name))
+                .errors(traffic.errors(name))
+                .discovered(discovered)
+                .build();
     }
 
     /** Returns why the clients of an application report no metrics, or empty if they do. */

@@ -9,6 +9,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,17 @@ public final class Fleet {
                                 summary -> !isCurrent(summary) && age(summary).compareTo(SESSION) >= 0),
                         SESSION)
                 : all;
+    }
+
+    /** Returns the time for which this proxy has the facts of all proxies that carry a group. */
+    public ObservedPeriod observed(String groupId) {
+        Duration oldest = summaries
+                .of(groupId)
+                .filter(this::isCurrent)
+                .map(this::age)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        return ObservedPeriod.until(groups.now().minus(oldest));
     }
 
     private List<Member> membersOf(String groupId, Predicate<Summary> selection) {

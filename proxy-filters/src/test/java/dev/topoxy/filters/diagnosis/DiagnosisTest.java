@@ -6,7 +6,6 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.application.Turnover;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
@@ -29,10 +28,7 @@ import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.topology.diff.Rule;
-import dev.topoxy.filters.traffic.GroupErrors;
-import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologyState;
 import dev.topoxy.filters.version.TopologySummaryCache;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,19 +69,13 @@ class DiagnosisTest {
     }
 
     private Application shop() {
-        return new Application(
-                "shop",
-                now,
-                new Membership(members, rebalances, OptionalInt.empty()),
-                Optional.of(metrics.current()),
-                Optional.of(metrics.history()),
-                deployment,
-                TopologyState.NONE,
-                offsets,
-                Turnover.NONE,
-                TopicUse.NONE,
-                GroupErrors.NONE,
-                Optional.empty());
+        return Application.builder("shop", now)
+                .membership(new Membership(members, rebalances, OptionalInt.empty()))
+                .reported(Optional.of(metrics.current()))
+                .history(Optional.of(metrics.history()))
+                .deployment(deployment)
+                .offsets(offsets)
+                .build();
     }
 
     private Problem only(Kind kind) {

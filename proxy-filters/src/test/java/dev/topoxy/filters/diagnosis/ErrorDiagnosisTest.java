@@ -10,7 +10,6 @@ import static org.apache.kafka.common.protocol.Errors.UNKNOWN_TOPIC_OR_PARTITION
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.Turnover;
 import dev.topoxy.filters.group.MemberEvent.Status;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Protocol;
@@ -26,7 +25,6 @@ import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.Transactions;
-import dev.topoxy.filters.version.TopologyState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -53,19 +51,12 @@ class ErrorDiagnosisTest {
     private GroupOffsets offsets = GroupOffsets.NONE;
 
     private List<Problem> problems(GroupErrors errors) {
-        return ErrorDiagnosis.of(new Application(
-                "shop",
-                scene.instant(),
-                membership,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                TopologyState.NONE,
-                offsets,
-                Turnover.NONE,
-                scene.topicUse("shop"),
-                errors,
-                Optional.empty()));
+        return ErrorDiagnosis.of(Application.builder("shop", scene.instant())
+                .membership(membership)
+                .offsets(offsets)
+                .topicUse(scene.topicUse("shop"))
+                .errors(errors)
+                .build());
     }
 
     private List<Problem> problems() {

@@ -6,6 +6,7 @@ import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.TurnoverLog;
 import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.MemberEvent;
@@ -147,6 +148,7 @@ public final class SimulatedGroup {
         return new Application(
                 name,
                 now,
+                ObservedPeriod.until(now),
                 new Membership(
                         known.members(),
                         known.rebalances(),

@@ -1,0 +1,80 @@
+package dev.topoxy.filters.application;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * How long each thing may last before Topoxy draws a conclusion from it. States and rules have no durations of their own.
+ * The table in the manual is generated from this one.
+ */
+public enum Patience {
+    // Members.
+    HEARTBEAT(
+            Duration.ofSeconds(20),
+            "A member without heartbeats is silent. Two of its own intervals count if they are longer."),
+    RESTART(
+            Duration.ofMinutes(1),
+            "An application without a running member has stopped, and a silent member is missed."),
+
+    // Partitions.
+    OFFSETS(Duration.ofSeconds(20), "An offset that no broker has confirmed is unknown."),
+    COMMIT(Duration.ofSeconds(30), "A commit is due. The application's own interval counts if it is longer."),
+    OVERDUE(Duration.ofSeconds(15), "A record is overdue if it had waited this long when a commit was due."),
+    BLOCKED(
+            Duration.ofMinutes(1),
+            "A member that commits none of its waiting records is blocked. Two of its commit intervals count if they are longer."),
+    FIRST_COMMITS(
+            Duration.ofMinutes(15), "The same for a member that keeps fetching, until its commit interval is known."),
+    TRANSACTION(
+            Duration.ofSeconds(90),
+            "An open transaction holds back a partition. Twice the usual time counts if it is longer."),
+    BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
+    FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
+
+    // Errors.
+
+    // Repetitions.
+
+    // Reports of clients.
+
+    // Problems.
+    AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),
+    LOSS_SHOWN(
+            Duration.ofSeconds(330),
+            "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),
+    EVENT_SHOWN(
+            Duration.ofSeconds(30),
+            "An event that is over, such as the death of a thread, is reported at least this long.");
+
+    private final Duration duration;
+    private final String meaning;
+
+    Patience(Duration duration, String meaning) {
+        this.duration = duration;
+        this.meaning = meaning;
+    }
+
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Returns what Topoxy concludes after this time, as sentences for the manual. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Returns this duration, or a limit of the application itself if that is longer. */
+    public Duration orLonger(Duration own) {
+        return own.compareTo(duration) > 0 ? own : duration;
+    }
+
+    /** Returns whether something that has lasted for a time has used up this patience. */
+    public boolean isOverAfter(Duration lasted) {
+        return lasted.compareTo(duration) >= 0;
+    }
+
+    /** Returns whether this much time lies between two instants. */
+    public boolean hasPassed(Instant since, Instant until) {
+        return isOverAfter(Duration.between(since, until));
+    }
+}
