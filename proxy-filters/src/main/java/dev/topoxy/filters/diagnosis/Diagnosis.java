@@ -20,6 +20,7 @@ public final class Diagnosis {
     private static final List<Rule> RULES = List.of(
             // The brokers say why.
             ErrorDiagnosis::of,
+            TransactionDiagnosis::of,
             // Records wait.
             LagDiagnosis::of,
             // Something repeats.

@@ -1,8 +1,6 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
@@ -10,7 +8,6 @@ import dev.topoxy.filters.traffic.Liveness;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.Throttling;
 import dev.topoxy.filters.traffic.TopicUse;
-import dev.topoxy.filters.traffic.Transactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,14 +26,8 @@ final class ErrorDiagnosis {
     /** One cause often hits many topics. */
     private static final int MAX_PER_KIND = 3;
 
-    /** After a pause or a broker restart, transactions time out once, and the next ones commit within this time. */
-    private static final Duration NEXT_COMMIT = Duration.ofSeconds(20);
-
     /** Time in which a restarted instance gets its tasks, after the session of its predecessor. */
     private static final Duration WARM_UP = Duration.ofSeconds(90);
-
-    /** Timeouts that are further apart are unrelated. The default of {@code max.poll.interval.ms}. */
-    private static final Duration TIMEOUT_SERIES = Duration.ofMinutes(5);
 
     private static final Duration THROTTLED_FOR = Duration.ofSeconds(15);
 
@@ -60,7 +51,6 @@ final class ErrorDiagnosis {
         if (found.isEmpty()) {
             found.addAll(PartitionDiagnosis.of(application));
         }
-        diagnosis.transactionTimeout().ifPresent(found::add);
         diagnosis.throttling().forEach(problem -> addIfNew(found, problem));
         return found;
     }
@@ -148,68 +138,6 @@ final class ErrorDiagnosis {
 
     private boolean hasPassed(Duration duration, Instant since) {
         return !now.isBefore(since.plus(duration));
-    }
-
-    private Optional<Problem> transactionTimeout() {
-        List<Transactions.Abort> series = new ArrayList<>();
-        for (Transactions.Abort abort : errors.transactions().aborts()) {
-            if (abort.timedOut()
-                    && !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time())) {
-                if (!series.isEmpty()
-                        && abort.time()
-                                .isAfter(series.get(series.size() - 1).time().plus(TIMEOUT_SERIES))) {
-                    series.clear();
-                }
-                series.add(abort);
-            }
-        }
-        if (series.isEmpty() || !isStillTimingOut(series)) {
-            return Optional.empty();
-        }
-        Transactions.Abort last = series.get(series.size() - 1);
-        return Optional.of(Problem.of(
-                Problem.Kind.TRANSACTION_TIMEOUT,
-                "",
-                HumanReadable.plural(series.size(), "transaction") + " timed out",
-                "A transaction of " + application.nameOf(last.instance()) + " took longer than "
-                        + HumanReadable.duration(Duration.ofMillis(last.timeoutMillis()))
-                        + ", so the broker aborted it, and its records are processed again."
-                        + " Raise `transaction.timeout.ms`, or make the slowest records faster.",
-                series.get(0).time()));
-    }
-
-    private boolean isStillTimingOut(List<Transactions.Abort> series) {
-        Transactions.Abort last = series.get(series.size() - 1);
-        if (last.committedSince()) {
-            return false;
-        }
-        boolean othersCommit = Stream.of(
-                        errors.transactions().lastCommit(),
-                        application.offsets().lastCommit())
-                .flatMap(Optional::stream)
-                .anyMatch(last.time()::isBefore);
-        List<Transactions.Abort> unresolved = series.stream()
-                .filter(abort -> abort.equals(last) || !(abort.committedSince() || hasMovedOnSince(abort.time())))
-                .toList();
-        Duration length = Duration.between(unresolved.get(0).time(), last.time());
-        if (!othersCommit) {
-            return hasPassed(NEXT_COMMIT, unresolved.get(0).time());
-        }
-        // Other threads commit, and may have taken over the task. Only another timeout in time shows that it goes on.
-        return length.toMillis() >= last.timeoutMillis()
-                && !hasPassed(
-                        length.dividedBy(Math.max(1, unresolved.size() - 1)).plusSeconds(10), last.time());
-    }
-
-    /** Returns whether no partition has stood still since a time. A producer that was closed then never commits again. */
-    private boolean hasMovedOnSince(Instant time) {
-        List<PartitionOffsets> partitions = application.offsets().partitions();
-        return !partitions.isEmpty()
-                && partitions.stream()
-                        .allMatch(each -> each.lag().orElse(1) == 0
-                                || each.commit()
-                                        .filter(commit -> commit.since().isAfter(time))
-                                        .isPresent());
     }
 
     private Stream<Problem> throttling() {

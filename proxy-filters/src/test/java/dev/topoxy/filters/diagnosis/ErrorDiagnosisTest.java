@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -51,12 +52,14 @@ class ErrorDiagnosisTest {
     private GroupOffsets offsets = GroupOffsets.NONE;
 
     private List<Problem> problems(GroupErrors errors) {
-        return ErrorDiagnosis.of(Application.builder("shop", scene.instant())
+        Application application = Application.builder("shop", scene.instant())
                 .membership(membership)
                 .offsets(offsets)
                 .topicUse(scene.topicUse("shop"))
                 .errors(errors)
-                .build());
+                .build();
+        return Stream.concat(ErrorDiagnosis.of(application).stream(), TransactionDiagnosis.of(application).stream())
+                .toList();
     }
 
     private List<Problem> problems() {
