@@ -9,6 +9,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.testkit.BrokerSasl;
@@ -163,8 +164,8 @@ class SharedStoreIT {
     void a_proxy_receives_the_messages_of_its_cluster_and_of_earlier_releases() throws Exception {
         Set<String> received = ConcurrentHashMap.newKeySet();
         Set<String> echoed = ConcurrentHashMap.newKeySet();
-        try (FleetTopic other = fleet("other", echoed);
-                FleetTopic one = fleet("one", received)) {
+        try (FleetTransport other = fleet("other", echoed);
+                FleetTransport one = fleet("one", received)) {
             Awaitility.await().atMost(TIMEOUT).until(() -> one.send("own", new byte[1]) && received.contains("own"));
             Awaitility.await()
                     .atMost(TIMEOUT)
@@ -176,7 +177,7 @@ class SharedStoreIT {
         }
     }
 
-    private FleetTopic fleet(String clusterId, Set<String> received) {
+    private FleetTransport fleet(String clusterId, Set<String> received) {
         var proxied = new ProxiedCluster(KafkaAccess.plain(""));
         proxied.learnId(clusterId);
         Map<String, String> config = Map.of("fleet.topic", "shared-fleet", "bootstrap.servers", cluster.bootstrap());

@@ -17,6 +17,7 @@ import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.DropReason;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
@@ -62,7 +63,8 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                 new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty()),
                 share,
                 HeapShare.unlimited(),
-                this);
+                this,
+                TaskRunner.SYSTEM);
         server = ProxyServer.start(
                 new RelaySettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 2, TCP, LIMITS),
                 new RelayHeap(HeapShare.unlimited(), new DecodeBudget(HeapShare.unlimited()), HeapShare.unlimited()),

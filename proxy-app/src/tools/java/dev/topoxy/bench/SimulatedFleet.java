@@ -3,6 +3,7 @@ package dev.topoxy.bench;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
 import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.support.KafkaAccess;
@@ -38,7 +39,7 @@ final class SimulatedFleet implements AutoCloseable {
 
     private final MeasuredSidecar real;
     private final List<Sidecar> sidecars = new ArrayList<>();
-    private final FleetTopic topic;
+    private final FleetTransport topic;
     private volatile byte[] model = new byte[0];
     private volatile int instances = INSTANCES - 1;
     private int next;
@@ -66,7 +67,7 @@ final class SimulatedFleet implements AutoCloseable {
     }
 
     /** Keeps the latest summary of the real sidecar, which is the first one to send. */
-    private final class Imitator implements FleetTopic.Receiver {
+    private final class Imitator implements FleetTransport.Receiver {
 
         @Override
         public Interest interest() {

@@ -22,7 +22,6 @@ import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.cluster.DiagnosisTimer;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.fleet.Mode;
@@ -55,8 +54,7 @@ public final class RunningProxy implements AutoCloseable {
     private final Health health = new Health();
     private final Metrics metrics = new Metrics();
     private volatile List<ClusterFeatures> features = List.of();
-    private volatile List<Applications> applications = List.of();
-    private final DiagnosisTimer diagnosis = new DiagnosisTimer(() -> applications, InstantSource.system());
+
     private Optional<Admin> admin = Optional.empty();
 
     /** Empty in a viewer. */
@@ -112,7 +110,7 @@ public final class RunningProxy implements AutoCloseable {
             server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
         }
         health.listening();
-        diagnosis.start();
+
         Summary.of(started).forEach(log::info);
         Summary.warnings(started).forEach(log::warn);
         if (server.isEmpty()) {
@@ -255,10 +253,9 @@ public final class RunningProxy implements AutoCloseable {
         removed.forEach(ClusterFeatures::close);
         clusters.forEach(ClusterFeatures::configure);
         features.forEach(each -> each.addTo(health));
-        applications =
-                features.stream().flatMap(each -> each.applications().stream()).toList();
+
         List<Applications> served =
-                features.stream().flatMap(each -> each.served().stream()).toList();
+                features.stream().flatMap(each -> each.applications().stream()).toList();
         admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), served));
     }
 
@@ -267,7 +264,7 @@ public final class RunningProxy implements AutoCloseable {
      */
     @Override
     public void close() {
-        diagnosis.close();
+
         server.ifPresent(ProxyServer::close);
         tlsReloader.close();
         features.forEach(ClusterFeatures::close);

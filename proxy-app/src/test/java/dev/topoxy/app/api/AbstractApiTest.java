@@ -25,6 +25,7 @@ import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.LiveMetrics;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.Topologies;
@@ -104,7 +105,7 @@ abstract class AbstractApiTest {
                 Offsets.none(),
                 heap.groups(),
                 heap.telemetry(),
-                () -> ReportedMetrics.NOW);
+                Clocks.inline(Clocks.wall(() -> ReportedMetrics.NOW)));
         this.applications = Optional.of(applications);
         List<Route> routes =
                 new ArrayList<>(Admin.apiRoutes(new Clusters(List.of(applications)), new Drawings(heap.admin()), heap));

@@ -19,6 +19,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
@@ -76,7 +77,7 @@ class ApplicationApiTest {
                 Offsets.none(),
                 HeapShare.unlimited(),
                 HeapShare.unlimited(),
-                () -> ReportedMetrics.NOW);
+                Clocks.inline(Clocks.wall(() -> ReportedMetrics.NOW)));
         applications = Optional.of(created);
         AdminConfig config = new AdminConfig(
                 Optional.of(listen), Optional.empty(), AdminAccess.NO_LOGIN, AdminConfig.Open.HEALTH, List.of());

@@ -8,6 +8,7 @@ import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.version.GroupCatalog;
@@ -41,7 +42,13 @@ final class TroubledShop {
                 new StreamProcess("hurt", ReportedMetrics.NOW, State.RUNNING, OptionalLong.of(0), OptionalLong.of(1)));
         metrics.restore("0_1", 500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600));
         Applications cluster = new Applications(
-                groups, Fleet.of(registry), metrics, Offsets.none(), share, share, () -> ReportedMetrics.NOW);
+                groups,
+                Fleet.of(registry),
+                metrics,
+                Offsets.none(),
+                share,
+                share,
+                Clocks.inline(Clocks.wall(() -> ReportedMetrics.NOW)));
         cluster.diagnose();
         return cluster;
     }

@@ -73,7 +73,7 @@ class ClusterFeaturesTest {
                 commit(features, "denied-job", Errors.GROUP_AUTHORIZATION_FAILED);
 
                 assertThat(Stream.of("shop", "denied", "asked", "job", "denied-job")
-                                .filter(cluster.served().orElseThrow().groups()::shows))
+                                .filter(cluster.applications().orElseThrow().groups()::shows))
                         .containsExactly("shop", "job");
             }
         }

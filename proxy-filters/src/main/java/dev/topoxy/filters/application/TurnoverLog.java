@@ -15,6 +15,7 @@ import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.support.ModelClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,8 +51,8 @@ public final class TurnoverLog {
     private final InstantSource clock;
 
     /** Creates a log that listens to the groups of a fleet. */
-    public TurnoverLog(Fleet fleet, HeapShare groupsShare, InstantSource clock) {
-        this.groups = new BoundedMap<>(groupsShare.part(SHARE_DIVISOR), KEPT, System::nanoTime);
+    public TurnoverLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
+        this.groups = new BoundedMap<>(groupsShare.part(SHARE_DIVISOR), KEPT, clock::nanoTime);
         this.fleet = fleet;
         this.clock = clock;
         this.elsewhere = fleet.share(

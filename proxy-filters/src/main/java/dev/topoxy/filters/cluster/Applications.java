@@ -20,6 +20,8 @@ import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.timeline.ApplicationTimeline;
@@ -64,6 +66,9 @@ public final class Applications {
     private final TrafficSource traffic;
     private final ClusterOffsets offsets;
 
+    /** A store may take seconds, which must not delay the diagnosis. */
+    private final TaskQueue versionUpdates;
+
     /** How an application is doing, most urgent first. */
     public enum Status {
         CRITICAL,
@@ -93,19 +98,20 @@ public final class Applications {
             ClusterOffsets offsets,
             HeapShare groupsShare,
             HeapShare telemetryShare,
-            InstantSource clock) {
+            TaskRunner runner) {
         this(
                 groups,
                 fleet,
                 metrics,
                 groupsShare,
                 telemetryShare,
-                clock,
-                new ProblemTracker(groups.cluster(), groupsShare),
-                new TimelineRecorder(groupsShare, clock),
-                new TurnoverLog(fleet, groupsShare, clock),
+                runner.clock(),
+                new ProblemTracker(groups.cluster(), groupsShare, runner.clock()::nanoTime),
+                new TimelineRecorder(groupsShare, runner),
+                new TurnoverLog(fleet, groupsShare, runner.clock()),
                 TrafficSource.NONE,
-                offsets);
+                offsets,
+                runner.newQueue("versions-" + groups.cluster()));
         subscribe(timelines::record);
     }
 
@@ -120,7 +126,9 @@ public final class Applications {
             TimelineRecorder timelines,
             TurnoverLog turnover,
             TrafficSource traffic,
-            ClusterOffsets offsets) {
+            ClusterOffsets offsets,
+            TaskQueue versionUpdates) {
+        this.versionUpdates = versionUpdates;
         this.groups = groups;
         this.sizes = new DescriptionSizes(groups);
         this.fleet = fleet;
@@ -148,7 +156,8 @@ public final class Applications {
                 timelines,
                 turnover,
                 traffic,
-                offsets);
+                offsets,
+                versionUpdates);
     }
 
     /** Returns the same applications with the topics that they use and the errors that they get. */
@@ -164,7 +173,8 @@ public final class Applications {
                 timelines,
                 turnover,
                 seen,
-                offsets);
+                offsets,
+                versionUpdates);
     }
 
     /** Returns the latest clients that brokers have kept out, unless this view is restricted to some applications. */
@@ -206,7 +216,9 @@ public final class Applications {
 
     /** Looks for problems in all applications. Must be called at regular intervals. May block to read descriptions. */
     public void diagnose() {
-        groups.versions().updateLater();
+        if (versionUpdates.isIdle() && groups.versions().needsUpdate()) {
+            versionUpdates.execute(groups.versions()::update);
+        }
         offsets.tick();
         Set<String> names = new HashSet<>(metrics.groupIds());
         names.addAll(fleet.groupIds());

@@ -1,19 +1,17 @@
 package dev.topoxy.filters.cluster;
 
 import dev.topoxy.core.log.RateLimitedLog;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** Diagnoses the applications of all clusters at regular intervals, and notices when the proxy has missed some time. */
-public final class DiagnosisTimer implements AutoCloseable {
+/** Diagnoses the applications of a cluster at regular intervals, and notices when the proxy has missed some time. */
+final class DiagnosisTimer implements AutoCloseable {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(DiagnosisTimer.class), Duration.ofMinutes(10));
@@ -21,30 +19,25 @@ public final class DiagnosisTimer implements AutoCloseable {
     /** More time between two runs means that the process was paused, or that its clock has jumped. */
     private static final Duration MAX_GAP = Applications.INTERVAL.plusSeconds(15);
 
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("diagnosis", true));
-    private final Supplier<List<Applications>> clusters;
+    private final TaskQueue queue;
+    private final Supplier<Optional<Applications>> cluster;
     private final InstantSource clock;
     private Instant lastRun;
 
-    /** Creates a timer that does nothing until it is started. */
-    public DiagnosisTimer(Supplier<List<Applications>> clusters, InstantSource clock) {
-        this.clusters = clusters;
-        this.clock = clock;
+    /** Starts a timer. */
+    DiagnosisTimer(String clusterName, Supplier<Optional<Applications>> cluster, TaskRunner runner) {
+        this.cluster = cluster;
+        this.clock = runner.clock();
         this.lastRun = clock.instant();
-    }
-
-    public void start() {
-        lastRun = clock.instant();
-        long millis = Applications.INTERVAL.toMillis();
-        var unused = thread.scheduleWithFixedDelay(this::run, millis, millis, TimeUnit.MILLISECONDS);
+        this.queue = runner.newQueue("diagnosis-" + clusterName);
+        queue.repeat(() -> Applications.INTERVAL, this::run);
     }
 
     void run() {
         Instant now = clock.instant();
         boolean interrupted = now.isBefore(lastRun) || now.isAfter(lastRun.plus(MAX_GAP));
         lastRun = now;
-        for (Applications applications : clusters.get()) {
+        for (Applications applications : cluster.get().stream().toList()) {
             if (interrupted) {
                 applications.interrupted();
             }
@@ -64,6 +57,6 @@ public final class DiagnosisTimer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        queue.close();
     }
 }

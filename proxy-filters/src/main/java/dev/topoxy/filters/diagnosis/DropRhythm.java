@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Learns the pauses between the drops of each application. Dropped records count for a minute, but the application has
@@ -44,8 +45,8 @@ final class DropRhythm {
 
     private final BoundedMap<String, Episode> episodes;
 
-    DropRhythm(HeapShare share) {
-        episodes = new BoundedMap<>(share, EPISODE_GAP, System::nanoTime);
+    DropRhythm(HeapShare share, LongSupplier nanoTime) {
+        episodes = new BoundedMap<>(share, EPISODE_GAP, nanoTime);
     }
 
     /** Returns whether the next drops are overdue. Must be called at each diagnosis that finds dropped records. */

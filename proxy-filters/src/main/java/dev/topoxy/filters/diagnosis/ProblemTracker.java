@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
@@ -29,9 +30,9 @@ public final class ProblemTracker {
     private volatile Set<String> working = Set.of();
     private Instant interruptedAt = Instant.EPOCH;
 
-    public ProblemTracker(String cluster, HeapShare share) {
-        histories = new BoundedMap<>(share, EXPIRY, System::nanoTime);
-        drops = new DropRhythm(share);
+    public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
+        histories = new BoundedMap<>(share, EXPIRY, nanoTime);
+        drops = new DropRhythm(share, nanoTime);
         subscribe(new ProblemLog(cluster));
     }
 

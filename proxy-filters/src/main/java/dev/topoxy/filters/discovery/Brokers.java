@@ -7,7 +7,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 
 /** Sends requests to single brokers, one at a time. Not thread-safe. */
-interface Brokers extends AutoCloseable {
+public interface Brokers extends AutoCloseable {
+
+    /** The way to the brokers. Equal connectors lead to the same brokers, with the same rights. */
+    interface Connector {
+
+        /** Creates a client, which reads the credentials and resolves the addresses anew. */
+        Brokers open(int maxResponseBytes);
+
+        boolean hasCredentials();
+    }
 
     /** Returns the addresses at which the brokers can be found. */
     List<Node> bootstrapServers();

@@ -8,19 +8,17 @@ import dev.topoxy.filters.offset.BrokerQueries;
 import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.PolledOffsets;
 import dev.topoxy.filters.support.Backoff;
-import dev.topoxy.filters.support.KafkaAccess;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
@@ -56,7 +54,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     private final Supplier<Brokers> connector;
     private final Gap whenUnreachable;
     private final GroupScan scan;
-    private final Thread thread;
+    private final TaskQueue queue;
 
     private volatile Set<Gap> gaps = Set.of(Gap.STARTING);
 
@@ -64,58 +62,44 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     private List<Node> nodes = List.of();
     private int failures;
 
-    Discovery(
-            String cluster,
-            Fleet fleet,
-            Supplier<Brokers> connector,
-            boolean hasCredentials,
-            BrokerQueries queries,
-            HeapShare share,
-            LongSupplier nanoTime,
-            InstantSource clock) {
-        this.cluster = cluster;
-        this.fleet = fleet;
-        this.connector = connector;
-        this.whenUnreachable = hasCredentials ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
-        HeapShare part = share.part(2);
-        this.scan = new GroupScan(
-                new PolledOffsets(queries, part, nanoTime, clock), fleet::membership, part, nanoTime, clock);
-        this.thread = new DefaultThreadFactory("discovery", true).newThread(this::run);
-    }
-
     /**
-     * Starts to look for applications, on a thread of its own.
+     * Creates a discovery that does nothing until it is started.
      *
      * @param share the heap share for groups, of which discovered ones may fill half
      */
-    public static Discovery start(
-            String cluster, KafkaAccess access, BrokerQueries queries, Fleet fleet, HeapShare share) {
+    public Discovery(
+            String cluster,
+            Fleet fleet,
+            Brokers.Connector connector,
+            BrokerQueries queries,
+            HeapShare share,
+            TaskRunner runner) {
         int maxResponseBytes = (int) Math.min(Integer.MAX_VALUE, share.capacity() / RESPONSE_DIVISOR);
-        Discovery discovery = new Discovery(
-                cluster,
-                fleet,
-                () -> BrokerClient.open(access, maxResponseBytes),
-                access.hasCredentials(),
-                queries,
-                share,
-                System::nanoTime,
-                InstantSource.system());
-        discovery.thread.start();
-        return discovery;
+        this.cluster = cluster;
+        this.fleet = fleet;
+        this.connector = () -> connector.open(maxResponseBytes);
+        this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
+        HeapShare part = share.part(2);
+        ModelClock clock = runner.clock();
+        this.scan = new GroupScan(
+                new PolledOffsets(queries, part, clock::nanoTime, clock),
+                fleet::membership,
+                part,
+                clock::nanoTime,
+                clock);
+        this.queue = runner.newQueue("discovery-" + cluster);
     }
 
-    private void run() {
-        try {
-            while (true) {
-                round();
-                TimeUnit.MILLISECONDS.sleep(failures == 0 ? ROUND_MS : AFTER_FAILURE.delayMs(failures - 1));
-            }
-        } catch (InterruptedException e) {
-            log.debug("Stopped discovering the applications of cluster {}", cluster);
-        } finally {
-            disconnect();
-            scan.clear();
-        }
+    /** Starts to look for applications in the background. */
+    public void start() {
+        queue.execute(() -> {
+            round();
+            queue.repeat(this::pause, this::round);
+        });
+    }
+
+    private Duration pause() {
+        return Duration.ofMillis(failures == 0 ? ROUND_MS : AFTER_FAILURE.delayMs(failures - 1));
     }
 
     /** Asks the brokers once. Only one thread calls this. */
@@ -136,7 +120,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
             // The next client reads the credentials and resolves the addresses again.
             disconnect();
             failures++;
-            if (!thread.isInterrupted()) {
+            if (!queue.isClosed()) {
                 report(Set.of(isOfLogin(e) ? Gap.LOGIN_FAILED : whenUnreachable), " Cause: " + e);
             }
         }
@@ -197,9 +181,12 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return gaps.stream().sorted().map(Gap::text).toList();
     }
 
-    /** Stops asking. The thread closes its connections and releases the heap share. */
+    /** Stops asking. Closes the connections and releases the heap share in the background. */
     @Override
     public void close() {
-        thread.interrupt();
+        queue.closeWith(() -> {
+            disconnect();
+            scan.clear();
+        });
     }
 }

@@ -2,15 +2,14 @@ package dev.topoxy.filters.fleet;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
 import dev.topoxy.filters.description.store.kafka.Interest;
-import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.telemetry.MetricsExchange;
 import dev.topoxy.filters.telemetry.Report;
 import dev.topoxy.filters.telemetry.Reports;
 import dev.topoxy.filters.telemetry.VerifiedClients;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,10 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
@@ -45,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * record header. Only a change of existing fields needs a new version, which hides the sender from older proxies.
  * Thread-safe.
  */
-public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
+public final class FleetExchange implements FleetTransport.Receiver, AutoCloseable {
 
     /** First byte of a summary. */
     private static final byte VERSION = 1;
@@ -61,7 +56,7 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
     /** Limit for a summary after inflating, even with a large heap share. */
     private static final int MAX_SUMMARY_BYTES = 20 << 20;
 
-    private static final long CLOSE_TIMEOUT_MS = 1_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FleetExchange.class), Duration.ofHours(1));
@@ -80,8 +75,8 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
     /** The groups of the last round of summaries. Only used by the thread that sends. */
     private Set<String> summarized = Set.of();
 
-    private Optional<FleetTopic> topic = Optional.empty();
-    private Optional<ScheduledExecutorService> sender = Optional.empty();
+    private Optional<FleetTransport> transport = Optional.empty();
+    private Optional<TaskQueue> sender = Optional.empty();
 
     /**
      * Creates an exchange that does nothing until {@link #join} is called.
@@ -106,25 +101,18 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
         this.clock = clock;
     }
 
-    /**
-     * Starts to exchange summaries with the proxies that use the same store.
-     *
-     * @param storeConfig settings of the {@code kafka} store
-     */
-    public void join(String clusterName, Map<String, ?> storeConfig, ProxiedCluster cluster) {
+    /** Starts to exchange summaries with the other proxies, and sends them from the given queue. */
+    public void join(FleetTransport.Connector connector, TaskQueue queue) {
         fleet.expectOthers();
-        topic = FleetTopic.open(storeConfig, cluster, mode != Mode.GATEWAY, fleet.interval(), this);
-        topic.ifPresent(opened -> {
+        transport = connector.open(mode != Mode.GATEWAY, fleet.interval(), this);
+        transport.ifPresent(opened -> {
             fleet.readWith(coverage);
-            ScheduledExecutorService executor =
-                    Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("fleet-" + clusterName, true));
-            long millis = fleet.interval().toMillis();
-            var unused = executor.scheduleWithFixedDelay(() -> send(opened), millis, millis, TimeUnit.MILLISECONDS);
-            sender = Optional.of(executor);
+            queue.repeat(fleet::interval, () -> send(opened));
+            sender = Optional.of(queue);
         });
     }
 
-    private void send(FleetTopic opened) {
+    private void send(FleetTransport opened) {
         try {
             sendRound(opened::send);
             opened.flush();
@@ -308,12 +296,10 @@ public final class FleetExchange implements FleetTopic.Receiver, AutoCloseable {
     /** Stops the exchange. Sends last summaries, so that members that have just left do not count as lost. */
     @Override
     public void close() {
-        sender.filter(executor -> !executor.isShutdown()).ifPresent(executor -> {
-            CompletableFuture.runAsync(() -> topic.ifPresent(this::send), executor)
-                    .completeOnTimeout(null, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .join();
-            executor.shutdownNow();
+        sender.ifPresent(queue -> {
+            queue.executeAndWait(() -> transport.ifPresent(this::send), CLOSE_TIMEOUT);
+            queue.close();
         });
-        topic.ifPresent(FleetTopic::close);
+        transport.ifPresent(FleetTransport::close);
     }
 }

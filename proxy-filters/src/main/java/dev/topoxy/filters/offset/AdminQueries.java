@@ -22,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Asks the brokers with Kafka's admin client. */
 public final class AdminQueries implements BrokerQueries {
@@ -35,6 +36,21 @@ public final class AdminQueries implements BrokerQueries {
     @Override
     public Optional<String> whyUnavailable() {
         return connection.whyUnavailable();
+    }
+
+    @Override
+    public void sawClient(SecurityProtocol protocol) {
+        connection.sawClient(protocol);
+    }
+
+    @Override
+    public boolean isConnected() {
+        return connection.isOpen();
+    }
+
+    @Override
+    public void disconnectIfIdle() {
+        connection.closeIfIdle();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
  * Topoxy's own questions to the brokers. They change nothing. Each call is one batch, blocks for a few seconds at most,
@@ -50,4 +51,15 @@ public interface BrokerQueries {
      * them. Needs READ on the topics, and DESCRIBE on the transactional ids.
      */
     Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets);
+
+    /** Learns from a relayed client how the brokers expect to be reached. Does not block. */
+    default void sawClient(SecurityProtocol protocol) {}
+
+    /** Returns whether a connection is open, so that {@link #disconnectIfIdle} has to be called. Does not block. */
+    default boolean isConnected() {
+        return false;
+    }
+
+    /** Closes a connection that has not been used for a while. */
+    default void disconnectIfIdle() {}
 }

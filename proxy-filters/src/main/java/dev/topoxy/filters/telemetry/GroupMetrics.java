@@ -1,12 +1,12 @@
 package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Total;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
@@ -28,7 +28,7 @@ final class GroupMetrics {
     private static final Duration MAX_PERIOD = Duration.ofMinutes(5);
 
     private final long minExpiryNanos;
-    private final transient LongSupplier nanoTime;
+    private final transient ModelClock clock;
     private final transient LatestReports<MemberMetrics> members;
     private final transient LatestReports<ProcessMetrics> processes;
     private final GroupTotals totals = new GroupTotals();
@@ -59,14 +59,14 @@ final class GroupMetrics {
      * @param expiry time after which a report is ignored
      * @param share heap share for the reports
      */
-    GroupMetrics(String groupId, Duration expiry, HeapShare share, LongSupplier nanoTime) {
+    GroupMetrics(String groupId, Duration expiry, HeapShare share, ModelClock clock) {
         this.minExpiryNanos = expiry.toNanos();
         this.expiryNanos = minExpiryNanos;
-        this.nanoTime = nanoTime;
-        members = new LatestReports<>(share, expiry.plus(MAX_SILENCE), nanoTime);
-        processes = new LatestReports<>(share, expiry.plus(MAX_SILENCE), nanoTime);
+        this.clock = clock;
+        members = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
+        processes = new LatestReports<>(share, expiry.plus(MAX_SILENCE), clock::nanoTime);
         history = new HistoryBuffer(groupId);
-        createdNanos = nanoTime.getAsLong();
+        createdNanos = clock.nanoTime();
         sampledNanos = createdNanos;
         receivedNanos = longAgo();
         sharedNanos = longAgo();
@@ -142,14 +142,14 @@ final class GroupMetrics {
      * @return false if some of the reports do not fit
      */
     boolean tryReplace(Uuid proxy, Reports reports) {
-        advanceHistory(nanoTime.getAsLong());
+        advanceHistory(clock.nanoTime());
         if (!reports.isEmpty()) {
-            sharedNanos = nanoTime.getAsLong();
+            sharedNanos = clock.nanoTime();
         }
         // The other proxy only sends reports that it considers current.
         reports.members().values().stream()
                 .filter(report -> !isRecent(report.reportedNanos()))
-                .forEach(report -> expectReportsEvery(nanoTime.getAsLong() - report.reportedNanos()));
+                .forEach(report -> expectReportsEvery(clock.nanoTime() - report.reportedNanos()));
         members.removeIf(report -> report.isFrom(proxy) && isRecent(report.reportedNanos()));
         return members.tryMerge(reports.members()) && processes.tryMerge(reports.processes());
     }
@@ -181,18 +181,18 @@ final class GroupMetrics {
 
     /** Makes the group incomplete until all other proxies have had time to send their reports again. */
     void markSharedMissing() {
-        advanceHistory(nanoTime.getAsLong());
-        droppedSharedNanos = nanoTime.getAsLong();
+        advanceHistory(clock.nanoTime());
+        droppedSharedNanos = clock.nanoTime();
     }
 
     /** Makes a new group incomplete until all its clients have had time to report. */
     void markAnyMissing() {
-        droppedAnyNanos = nanoTime.getAsLong();
+        droppedAnyNanos = clock.nanoTime();
     }
 
     /** Returns whether no report to any proxy has been dropped recently. */
     boolean isComplete() {
-        return isCompleteAt(nanoTime.getAsLong());
+        return isCompleteAt(clock.nanoTime());
     }
 
     private boolean isCompleteAt(long nanos) {
@@ -219,11 +219,11 @@ final class GroupMetrics {
     }
 
     private boolean isRecent(long nanos) {
-        return nanoTime.getAsLong() - nanos <= expiryNanos;
+        return clock.nanoTime() - nanos <= expiryNanos;
     }
 
     private long longAgo() {
-        return nanoTime.getAsLong() - minExpiryNanos - 2 * MAX_PERIOD.toNanos() - 1;
+        return clock.nanoTime() - minExpiryNanos - 2 * MAX_PERIOD.toNanos() - 1;
     }
 
     /** Returns the reports that have not expired. */
@@ -242,9 +242,9 @@ final class GroupMetrics {
 
     /** Returns the history until now. It has no values for times at which the group was incomplete. */
     MetricsHistory history() {
-        long now = nanoTime.getAsLong();
+        long now = clock.nanoTime();
         advanceHistory(now);
-        return history.read(Instant.now().minusNanos(now - sampledNanos));
+        return history.read(clock.instant().minusNanos(now - sampledNanos));
     }
 
     /** Adds the values that are due to the history. Must be called before the reports change. */

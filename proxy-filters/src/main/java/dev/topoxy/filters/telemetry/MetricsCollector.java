@@ -2,7 +2,9 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,9 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +29,6 @@ final class MetricsCollector implements AutoCloseable {
     /** Size of the waiting pushes at which they are decoded without further delay. */
     private static final int BATCH_BYTES = 64 * 1024;
 
-    private static final int IDLE_SECONDS = 60;
-
     /**
      * A push that is waiting to be decoded.
      *
@@ -43,7 +41,8 @@ final class MetricsCollector implements AutoCloseable {
     private final MetricsTable table;
     private final Duration linger;
     private final TelemetryListener listener;
-    private final ScheduledThreadPoolExecutor decoder;
+    private final TaskQueue decoder;
+    private final ModelClock clock;
 
     /** Bytes that further pushes may use until they are decoded. */
     private final Semaphore room;
@@ -52,29 +51,29 @@ final class MetricsCollector implements AutoCloseable {
     private final List<Push> waiting = new ArrayList<>();
 
     private long waitingBytes;
+    private boolean isScheduled;
 
     private volatile Function<String, Set<String>> topicsOfGroup = groupId -> Set.of();
 
     /**
-     * Creates a collector, which starts its thread with the first push.
+     * Creates a collector.
      *
      * @param linger maximum time for which a push waits for others
      * @param maxBytes maximum size of all pushes that wait for a broker or for the decoder
      */
     MetricsCollector(
-            String clusterName, MetricsTable table, Duration linger, int maxBytes, TelemetryListener listener) {
+            String clusterName,
+            MetricsTable table,
+            Duration linger,
+            int maxBytes,
+            TelemetryListener listener,
+            TaskRunner runner) {
         this.table = table;
         this.linger = linger;
         this.listener = listener;
         this.room = new Semaphore(maxBytes);
-        this.decoder = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("telemetry-" + clusterName, true)) {
-            @Override
-            protected void terminated() {
-                table.clear();
-            }
-        };
-        decoder.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        decoder.allowCoreThreadTimeOut(true);
+        this.decoder = runner.newQueue("telemetry-" + clusterName);
+        this.clock = runner.clock();
     }
 
     /**
@@ -98,6 +97,11 @@ final class MetricsCollector implements AutoCloseable {
         });
     }
 
+    /** Returns the steady time, for {@link Push#receivedNanos}. */
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
     void nameTopicsWith(Function<String, Set<String>> topics) {
         topicsOfGroup = topics;
     }
@@ -110,18 +114,26 @@ final class MetricsCollector implements AutoCloseable {
     private boolean tryEnqueue(Push push) {
         int bytes = sizeOf(push);
         synchronized (waiting) {
-            if (decoder.isShutdown()) {
+            if (decoder.isClosed()) {
                 return false;
             }
             if (waitingBytes < BATCH_BYTES && waitingBytes + bytes >= BATCH_BYTES) {
                 decoder.execute(this::decodeWaiting);
-            } else if (waiting.isEmpty() && decoder.getQueue().isEmpty()) {
-                var unused = decoder.schedule(this::decodeWaiting, linger.toNanos(), TimeUnit.NANOSECONDS);
+            } else if (!isScheduled) {
+                isScheduled = true;
+                decoder.schedule(linger, this::decodeAfterLinger);
             }
             waiting.add(push);
             waitingBytes += bytes;
             return true;
         }
+    }
+
+    private void decodeAfterLinger() {
+        synchronized (waiting) {
+            isScheduled = false;
+        }
+        decodeWaiting();
     }
 
     private void decodeWaiting() {
@@ -138,12 +150,12 @@ final class MetricsCollector implements AutoCloseable {
     }
 
     private void decode(Push push) {
-        long start = System.nanoTime();
+        long start = clock.nanoTime();
         try {
             PushedMetrics pushed = PushedMetricsReader.read(push.payload())
                     .withTrueNames(() -> topicsOfGroup.apply(push.sender().groupId()));
             if (table.tryStore(push, pushed)) {
-                listener.pushStored(System.nanoTime() - start);
+                listener.pushStored(clock.nanoTime() - start);
             } else {
                 listener.pushDropped(DropReason.NO_MEMORY);
             }
@@ -157,11 +169,14 @@ final class MetricsCollector implements AutoCloseable {
         }
     }
 
-    /** Ends the thread after it has decoded the pushes in the queue. Then removes all metrics. */
+    /** Accepts no more pushes. Decodes those that wait in the background, and then removes all metrics. */
     @Override
     public void close() {
         synchronized (waiting) {
-            decoder.shutdown();
+            decoder.closeWith(() -> {
+                decodeWaiting();
+                table.clear();
+            });
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.telemetry;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.MetricsCollector.Push;
 import dev.topoxy.filters.telemetry.PushedMetrics.Sender;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
@@ -51,7 +51,7 @@ public final class MetricsTable implements LiveMetrics {
 
     private final Duration expiry;
     private final HeapShare share;
-    private final LongSupplier nanoTime;
+    private final ModelClock clock;
     private final BoundedMap<String, GroupMetrics> groups;
 
     /** Last time at which current reports were dropped. */
@@ -62,12 +62,12 @@ public final class MetricsTable implements LiveMetrics {
      *
      * @param interval time between two reports of a client
      */
-    MetricsTable(Duration interval, HeapShare share, LongSupplier nanoTime) {
+    MetricsTable(Duration interval, HeapShare share, ModelClock clock) {
         this.expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         this.share = share;
-        this.nanoTime = nanoTime;
-        this.groups = new BoundedMap<>(share, HISTORY, nanoTime);
-        this.droppedNanos = nanoTime.getAsLong() - expiry.toNanos() - 1;
+        this.clock = clock;
+        this.groups = new BoundedMap<>(share, HISTORY, clock::nanoTime);
+        this.droppedNanos = clock.nanoTime() - expiry.toNanos() - 1;
     }
 
     /** Updates the group of a push. Returns false if the group was dropped because it does not fit. */
@@ -84,7 +84,7 @@ public final class MetricsTable implements LiveMetrics {
             group.remove(sender.memberId());
         }
         if (!fits || !groups.tryPut(sender.groupId(), group)) {
-            droppedNanos = nanoTime.getAsLong();
+            droppedNanos = clock.nanoTime();
             remove(sender.groupId(), group);
         }
         makeRoom(group);
@@ -98,7 +98,7 @@ public final class MetricsTable implements LiveMetrics {
         }
         GroupMetrics group = findOrCreate(groupId);
         if (groups.use(groupId) == null && !groups.tryPut(groupId, group)) {
-            droppedNanos = nanoTime.getAsLong();
+            droppedNanos = clock.nanoTime();
         } else if (!group.tryReplace(proxy, reports)) {
             group.markSharedMissing();
         }
@@ -108,14 +108,14 @@ public final class MetricsTable implements LiveMetrics {
     /** Hides a group for a while, because a message with its reports to another proxy was too large for the heap. */
     public synchronized void markSharedMissing(String groupId, long messageBytes) {
         share.reject(messageBytes);
-        droppedNanos = nanoTime.getAsLong();
+        droppedNanos = clock.nanoTime();
         find(groupId).ifPresent(GroupMetrics::markSharedMissing);
     }
 
     private GroupMetrics findOrCreate(String groupId) {
         GroupMetrics group = groups.get(groupId);
         if (group == null) {
-            group = new GroupMetrics(groupId, expiry, share, nanoTime);
+            group = new GroupMetrics(groupId, expiry, share, clock);
             if (isRecent(droppedNanos)) {
                 group.markAnyMissing();
             }
@@ -137,7 +137,7 @@ public final class MetricsTable implements LiveMetrics {
             }
             if (rank != Rank.IDLE) {
                 share.reject(excess);
-                droppedNanos = nanoTime.getAsLong();
+                droppedNanos = clock.nanoTime();
             }
             if (rank == Rank.SHARED) {
                 lowest.getValue().dropShared();
@@ -162,7 +162,7 @@ public final class MetricsTable implements LiveMetrics {
     }
 
     private boolean isRecent(long nanos) {
-        return nanoTime.getAsLong() - nanos <= expiry.toNanos();
+        return clock.nanoTime() - nanos <= expiry.toNanos();
     }
 
     private void remove(String groupId, GroupMetrics group) {
@@ -227,8 +227,8 @@ public final class MetricsTable implements LiveMetrics {
         synchronized (this) {
             reports = find(groupId).map(selection);
         }
-        long now = nanoTime.getAsLong();
-        Instant time = Instant.now();
+        long now = clock.nanoTime();
+        Instant time = clock.instant();
         return reports.filter(each -> !each.isEmpty())
                 .map(each -> ApplicationMetricsBuilder.build(each, nanos -> time.minusNanos(now - nanos)));
     }

@@ -45,7 +45,7 @@ record ReportReceiver(
             forward(payload, sender, instanceId, clientId);
             return;
         }
-        var push = new MetricsCollector.Push(sender, clientId, request.terminating(), payload, System.nanoTime());
+        var push = new MetricsCollector.Push(sender, clientId, request.terminating(), payload, collector.nanoTime());
         var unused = collector
                 .submit(push, authorizer.mayReport(sender, instanceId, client, mayRead))
                 .thenAccept(accepted -> {

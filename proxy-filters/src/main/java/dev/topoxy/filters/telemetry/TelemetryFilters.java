@@ -7,6 +7,8 @@ import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpWorker;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ public final class TelemetryFilters implements AutoCloseable {
     private final TelemetryListener listener;
     private final HeapShare groupsShare;
     private final VerifiedClients clients;
+    private final ModelClock clock;
 
     private Optional<HttpEndpoint> otlp = Optional.empty();
     private volatile Optional<OtlpForwarder> forwarder = Optional.empty();
@@ -48,16 +51,18 @@ public final class TelemetryFilters implements AutoCloseable {
             TelemetrySettings settings,
             HeapShare metricsShare,
             HeapShare groupsShare,
-            TelemetryListener listener) {
+            TelemetryListener listener,
+            TaskRunner runner) {
+        this.clock = runner.clock();
         this.clusterName = clusterName;
         this.metricsShare = metricsShare;
         this.groupsShare = groupsShare;
-        this.clients = new VerifiedClients(settings.interval(), groupsShare, System::nanoTime);
+        this.clients = new VerifiedClients(settings.interval(), groupsShare, clock::nanoTime);
         this.listener = listener;
         this.subscription = new Subscription(settings);
-        this.table = new MetricsTable(settings.interval(), metricsShare, System::nanoTime);
+        this.table = new MetricsTable(settings.interval(), metricsShare, clock);
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
-        this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener);
+        this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener, runner);
         forwardTo(settings.otlp());
     }
 
@@ -89,7 +94,7 @@ public final class TelemetryFilters implements AutoCloseable {
      *     are known, and this one is not among them
      */
     public Feature feature(BiPredicate<String, String> mayHaveMember) {
-        ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, System::nanoTime);
+        ReportAuthorizer authorizer = new ReportAuthorizer(clients, mayHaveMember, groupsShare, clock::nanoTime);
         ReportReceiver receiver = new ReportReceiver(clusterName, authorizer, collector, () -> forwarder, listener);
         return new Feature() {
             @Override

@@ -3,8 +3,8 @@ package dev.topoxy.filters.timeline;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.TimelineStore;
 import dev.topoxy.filters.fleet.RecordBytes;
+import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.timeline.Timelines.Entry;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,17 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps {@link Timelines} in a store, so that they survive a restart. A proxy merges what others have written, and only
- * writes what the store lacks. Uses a thread only while there is work. Thread-safe.
+ * writes what the store lacks. Thread-safe.
  */
 final class TimelineArchive {
 
@@ -81,34 +76,19 @@ final class TimelineArchive {
     private final Timelines timelines;
     private final TimelineStore store;
     private final InstantSource clock;
-    private final Executor thread;
+    private final TaskQueue queue;
 
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private volatile Instant failedAt = Instant.EPOCH;
     private volatile Instant nextSweep;
 
     /** Clients can invent any number of groups, which must not fill the store. */
     private volatile Allowance allWrites = new Allowance(500, Duration.ofSeconds(10), Instant.EPOCH);
 
-    TimelineArchive(Timelines timelines, TimelineStore store, InstantSource clock) {
-        this(
-                timelines,
-                store,
-                clock,
-                new ThreadPoolExecutor(
-                        0,
-                        1,
-                        1,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        new DefaultThreadFactory("timelines", true)));
-    }
-
-    TimelineArchive(Timelines timelines, TimelineStore store, InstantSource clock, Executor thread) {
+    TimelineArchive(Timelines timelines, TimelineStore store, InstantSource clock, TaskQueue queue) {
         this.timelines = timelines;
         this.store = store;
         this.clock = clock;
-        this.thread = thread;
+        this.queue = queue;
         // Proxies that start together must not all remove the same timelines.
         nextSweep = clock.instant().plusSeconds(ThreadLocalRandom.current().nextLong(60, SWEEP_INTERVAL.toSeconds()));
         timelines
@@ -123,7 +103,7 @@ final class TimelineArchive {
     /** Reads and writes in the background what has changed. Does not block. */
     synchronized void update() {
         Instant now = clock.instant();
-        if (!running.isDone()
+        if (!queue.isIdle()
                 || !store.isLoaded()
                 || Duration.between(failedAt, now).abs().compareTo(RETRY) < 0) {
             return;
@@ -133,7 +113,7 @@ final class TimelineArchive {
                 .map(Map.Entry::getKey)
                 .toList();
         if (!due.isEmpty() || now.isAfter(nextSweep)) {
-            running = CompletableFuture.runAsync(() -> exchange(due, false), thread);
+            queue.execute(() -> exchange(due, false));
         }
     }
 
@@ -144,9 +124,7 @@ final class TimelineArchive {
                 .map(Map.Entry::getKey)
                 .toList();
         if (store.isLoaded() && !unsavedFirst.isEmpty()) {
-            CompletableFuture.runAsync(() -> exchange(unsavedFirst, true), thread)
-                    .completeOnTimeout(null, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            queue.executeAndWait(() -> exchange(unsavedFirst, true), CLOSE_TIMEOUT);
         }
     }
 

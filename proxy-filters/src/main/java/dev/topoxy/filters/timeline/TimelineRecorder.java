@@ -5,11 +5,11 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.description.store.TimelineStore;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.timeline.Timelines.Entry;
 import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,18 +27,18 @@ public final class TimelineRecorder {
     private static final Duration EVERYTHING = Duration.ofSeconds(-1);
 
     private final Timelines timelines;
-    private final InstantSource clock;
+    private final TaskRunner runner;
     private volatile Optional<TimelineArchive> archive = Optional.empty();
 
-    public TimelineRecorder(HeapShare groupsShare, InstantSource clock) {
-        this.timelines = new Timelines(groupsShare.part(SHARE_DIVISOR));
-        this.clock = clock;
+    public TimelineRecorder(HeapShare groupsShare, TaskRunner runner) {
+        this.timelines = new Timelines(groupsShare.part(SHARE_DIVISOR), runner.clock()::nanoTime);
+        this.runner = runner;
     }
 
     /** Sets the store that keeps the timelines from now on. */
     public void storeIn(Optional<TimelineStore> store) {
         archive = store.map(next -> archive.filter(current -> current.isFor(next))
-                .orElseGet(() -> new TimelineArchive(timelines, next, clock)));
+                .orElseGet(() -> new TimelineArchive(timelines, next, runner.clock(), runner.newQueue("timelines"))));
     }
 
     /** Records an application that has just been diagnosed. */

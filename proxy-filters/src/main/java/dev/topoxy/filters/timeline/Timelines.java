@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** The timelines of the applications of one cluster, in memory. {@link TimelineArchive} stores them. Thread-safe. */
@@ -82,9 +83,9 @@ final class Timelines {
     private final BoundedMap<String, Entry> entries;
 
     /** Creates timelines that take at most the given share. */
-    Timelines(HeapShare share) {
+    Timelines(HeapShare share, LongSupplier nanoTime) {
         this.share = share;
-        this.entries = new BoundedMap<>(share, Timeline.LENGTH, System::nanoTime);
+        this.entries = new BoundedMap<>(share, Timeline.LENGTH, nanoTime);
     }
 
     /**

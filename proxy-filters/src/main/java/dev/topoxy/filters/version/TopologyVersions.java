@@ -16,7 +16,6 @@ import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.VersionChoice.Evidence;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,10 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
@@ -63,16 +58,6 @@ public final class TopologyVersions {
     private final int maxBytes;
     private final InstantSource clock;
     private final BoundedMap<String, Known> known;
-
-    /** A store may take seconds, which must not delay the diagnosis. */
-    private final Executor background = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(1),
-            new DefaultThreadFactory("topology-versions", true),
-            new ThreadPoolExecutor.DiscardPolicy());
 
     /**
      * Creates the versions of a cluster. {@link #update} keeps them up to date.
@@ -119,11 +104,9 @@ public final class TopologyVersions {
         return watcher;
     }
 
-    /** Starts to {@link #update} the groups that have changed. Does not block. */
-    public void updateLater() {
-        if (watcher.groupIds().stream().anyMatch(this::isDue)) {
-            background.execute(this::update);
-        }
+    /** Returns whether {@link #update} has something to do. Keeps running groups from expiring. Does not block. */
+    public boolean needsUpdate() {
+        return watcher.groupIds().stream().anyMatch(this::isDue);
     }
 
     /** Stores what has changed in the groups that are running. Blocks, and logs failures. The next call retries them. */

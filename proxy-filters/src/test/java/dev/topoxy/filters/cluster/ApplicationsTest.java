@@ -16,6 +16,7 @@ import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.Offsets;
@@ -75,7 +76,7 @@ class ApplicationsTest {
                 Offsets.none(),
                 groupsShare,
                 telemetryShare,
-                () -> now);
+                Clocks.inline(Clocks.wall(() -> now)));
     }
 
     private void join(String member) {
@@ -193,7 +194,8 @@ class ApplicationsTest {
         Applications applications = applications(groups);
         List<ProblemEvent> events = new ArrayList<>();
         applications.subscribe(events::add);
-        try (DiagnosisTimer timer = new DiagnosisTimer(() -> List.of(applications), () -> now)) {
+        try (DiagnosisTimer timer =
+                new DiagnosisTimer("main", () -> Optional.of(applications), Clocks.inline(Clocks.wall(() -> now)))) {
             join("a");
             diagnoseFor(5, timer::run);
 

@@ -185,7 +185,7 @@ class DiagnosisTest {
     @ValueSource(ints = {10, 50})
     void dropped_records_are_a_problem_until_the_next_ones_are_overdue(int period) {
         HeapShare share = HeapShare.ofBytes(5 << 20);
-        ProblemTracker tracker = new ProblemTracker("main", share);
+        ProblemTracker tracker = new ProblemTracker("main", share, System::nanoTime);
         GroupCatalog catalog = new GroupCatalog(
                 "main",
                 new GroupRegistry(share, System::nanoTime, () -> now),

@@ -18,6 +18,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.TestClient;
@@ -57,7 +58,7 @@ public final class SimulatedGroup {
             () -> Duration.between(ReportedMetrics.NOW, now).toNanos(),
             () -> now);
     private final Fleet fleet = Fleet.of(groups);
-    private final TurnoverLog turnover = new TurnoverLog(fleet, HeapShare.unlimited(), () -> now);
+    private final TurnoverLog turnover = new TurnoverLog(fleet, HeapShare.unlimited(), Clocks.wall(() -> now));
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
     private int members;

@@ -14,6 +14,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.offset.PolledOffsets;
 import dev.topoxy.filters.telemetry.LiveMetrics;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.DescribedClassicGroup;
 import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.Offsets;
@@ -79,7 +80,19 @@ class DiscoveryTest {
     }
 
     private void start(HeapShare forDiscovery) {
-        discovery = new Discovery("main", fleet, () -> cluster, false, cluster, forDiscovery, this::nanos, this::now);
+        Brokers.Connector connector = new Brokers.Connector() {
+            @Override
+            public Brokers open(int maxResponseBytes) {
+                return cluster;
+            }
+
+            @Override
+            public boolean hasCredentials() {
+                return false;
+            }
+        };
+        discovery = new Discovery(
+                "main", fleet, connector, cluster, forDiscovery, Clocks.inline(Clocks.of(this::nanos, this::now)));
         TopologyWatcher watcher = new TopologyWatcher(fleet, group -> TopicUse.NONE, share, this::now);
         watcher.include(discovery);
         GroupCatalog catalog = new GroupCatalog(
@@ -92,7 +105,8 @@ class DiscoveryTest {
                 name -> TopologyChanges.REJECT,
                 new TopologySummaryCache(share, new Throttle()),
                 this::now);
-        applications = new Applications(catalog, fleet, LiveMetrics.NONE, Offsets.none(), share, share, this::now);
+        applications = new Applications(
+                catalog, fleet, LiveMetrics.NONE, Offsets.none(), share, share, Clocks.inline(Clocks.wall(this::now)));
     }
 
     private DescribedGroup run(String group, String... members) {

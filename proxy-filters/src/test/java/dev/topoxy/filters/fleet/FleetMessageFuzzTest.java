@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
 import dev.topoxy.filters.telemetry.TelemetryListener;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
@@ -33,8 +34,8 @@ class FleetMessageFuzzTest {
                 TelemetrySettings.DEFAULT_INTERVAL,
                 share,
                 System::nanoTime);
-        try (var telemetry =
-                new TelemetryFilters("main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE)) {
+        try (var telemetry = new TelemetryFilters(
+                "main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE, TaskRunner.SYSTEM)) {
             var exchange = new FleetExchange(
                     fleet,
                     Mode.GATEWAY,

@@ -3,11 +3,13 @@ package dev.topoxy.filters.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.TestClient;
@@ -127,7 +129,11 @@ class FleetTest {
         assertThat(one.fleet.mayHaveMember(GROUP, "b")).isTrue();
 
         other.heartbeat("b", 0, 1);
-        other.messages.join("main", Map.of("fleet.topic", ""), new ProxiedCluster(KafkaAccess.plain("127.0.0.1:9")));
+        ProxiedCluster cluster = new ProxiedCluster(KafkaAccess.plain("127.0.0.1:9"));
+        other.messages.join(
+                (forSidecars, interval, receiver) ->
+                        FleetTopic.open(Map.of("fleet.topic", ""), cluster, forSidecars, interval, receiver),
+                TaskRunner.SYSTEM.newQueue("fleet"));
         assertThat(other.fleet.mayHaveMember(GROUP, "a")).isTrue();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ClientMetric;
 import dev.topoxy.filters.telemetry.MemberMetrics.Restore;
@@ -117,8 +118,8 @@ class SummaryFormatTest {
             out.writeList(List.of("a later", "field"), out::writeUTF);
         }
         HeapShare share = HeapShare.ofBytes(1 << 20);
-        try (var telemetry =
-                        new TelemetryFilters("main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE);
+        try (var telemetry = new TelemetryFilters(
+                        "main", TelemetrySettings.DEFAULT, share, share, TelemetryListener.NONE, TaskRunner.SYSTEM);
                 LogLines log = new LogLines(FleetExchange.class)) {
             Fleet fleet = new Fleet(
                     new GroupRegistry(share, () -> 0, () -> NOW), TelemetrySettings.DEFAULT_INTERVAL, share, () -> 0);
@@ -184,8 +185,8 @@ class SummaryFormatTest {
         try (MessageOutput out = new MessageOutput(large)) {
             out.write(new byte[100_000]);
         }
-        try (var telemetry =
-                new TelemetryFilters("main", TelemetrySettings.DEFAULT, share, groups, TelemetryListener.NONE)) {
+        try (var telemetry = new TelemetryFilters(
+                "main", TelemetrySettings.DEFAULT, share, groups, TelemetryListener.NONE, TaskRunner.SYSTEM)) {
             Fleet fleet = new Fleet(
                     new GroupRegistry(groups, () -> 0, () -> NOW), TelemetrySettings.DEFAULT_INTERVAL, groups, () -> 0);
             var exchange = new FleetExchange(

@@ -13,6 +13,7 @@ import dev.topoxy.filters.fleet.FleetLink;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.LiveMetrics;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.traffic.Traffic;
 import dev.topoxy.filters.version.GroupCatalog;
 import dev.topoxy.filters.version.TopologySummaryCache;
@@ -80,10 +81,9 @@ final class Simulation implements BrokerQueries {
                     "main",
                     groups,
                     traffic,
+                    Simulation.this,
                     share,
-                    Simulation.this::nanos,
-                    Simulation.this::now,
-                    any -> Simulation.this);
+                    Clocks.inline(Clocks.of(Simulation.this::nanos, Simulation.this::now)));
             GroupCatalog catalog = new GroupCatalog(
                     "main",
                     groups,
@@ -93,15 +93,15 @@ final class Simulation implements BrokerQueries {
                     new TopologySummaryCache(share, new Throttle()),
                     Simulation.this::now);
             ClusterOffsets cluster = new ClusterOffsets(
-                    offsets.tracker(),
-                    () -> offsets.tick(Runnable::run),
+                    offsets.tracker(), offsets::tick, fleet, mode, share, Simulation.this::nanos, Simulation.this::now);
+            applications = new Applications(
+                    catalog,
                     fleet,
-                    mode,
+                    LiveMetrics.NONE,
+                    cluster,
                     share,
-                    Simulation.this::nanos,
-                    Simulation.this::now);
-            applications =
-                    new Applications(catalog, fleet, LiveMetrics.NONE, cluster, share, share, Simulation.this::now);
+                    share,
+                    Clocks.inline(Clocks.wall(Simulation.this::now)));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
+import dev.topoxy.filters.testkit.Clocks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ class GroupMetricsTest {
 
     private long now = -5 * SECOND;
     private final GroupMetrics group =
-            new GroupMetrics("shop", Duration.ofSeconds(30), HeapShare.unlimited(), () -> now);
+            new GroupMetrics("shop", Duration.ofSeconds(30), HeapShare.unlimited(), Clocks.steady(() -> now));
 
     @Test
     void a_rate_is_unknown_until_two_totals_are_reported() {

@@ -3,10 +3,12 @@ package dev.topoxy.filters.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Total;
+import dev.topoxy.filters.testkit.Clocks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,8 +50,8 @@ class MetricsCapacityTest {
 
         private Proxy(long shareBytes) {
             share = HeapShare.ofBytes(shareBytes);
-            table = new MetricsTable(INTERVAL, share, now::get);
-            collector = new MetricsCollector("main", table, Duration.ZERO, Integer.MAX_VALUE, this);
+            table = new MetricsTable(INTERVAL, share, Clocks.steady(now::get));
+            collector = new MetricsCollector("main", table, Duration.ZERO, Integer.MAX_VALUE, this, TaskRunner.SYSTEM);
         }
 
         @Override

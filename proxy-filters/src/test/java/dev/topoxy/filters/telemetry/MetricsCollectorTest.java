@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.testkit.Clocks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -24,9 +26,9 @@ class MetricsCollectorTest {
     private final HeapShare share = HeapShare.unlimited();
     private final LinkedBlockingQueue<String> results = new LinkedBlockingQueue<>();
     private final AtomicLong now = new AtomicLong();
-    private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), share, now::get);
+    private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), share, Clocks.steady(now::get));
     private final MetricsCollector collector =
-            new MetricsCollector("main", table, Duration.ZERO, 100_000, new Results());
+            new MetricsCollector("main", table, Duration.ZERO, 100_000, new Results(), TaskRunner.SYSTEM);
 
     private final class Results implements TelemetryListener {
         @Override
@@ -107,7 +109,7 @@ class MetricsCollectorTest {
                 .payload();
         var push = new MetricsCollector.Push(new PushedMetrics.Sender("shop", "m"), "client", false, payload, 0);
         Duration linger = Duration.ofMinutes(1);
-        try (var lingering = new MetricsCollector("main", table, linger, 100_000, new Results())) {
+        try (var lingering = new MetricsCollector("main", table, linger, 100_000, new Results(), TaskRunner.SYSTEM)) {
             assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
             assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
 

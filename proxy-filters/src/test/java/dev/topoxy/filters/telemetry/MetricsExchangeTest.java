@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
+import dev.topoxy.filters.testkit.Clocks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,7 +21,8 @@ class MetricsExchangeTest {
 
     private final class Proxy {
         private final Uuid id = Uuid.randomUuid();
-        private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), HeapShare.unlimited(), now::get);
+        private final MetricsTable table =
+                new MetricsTable(Duration.ofSeconds(10), HeapShare.unlimited(), Clocks.steady(now::get));
 
         private void push(String member, String task, double total, double lag) throws IOException {
             Payload payload = Otlp.ofMember("shop", member)

@@ -7,6 +7,8 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import java.nio.ByteBuffer;
@@ -51,8 +53,9 @@ class PushTelemetryFilterTest {
         }
     };
     private final HeapShare share = HeapShare.unlimited();
-    private final MetricsTable table = new MetricsTable(INTERVAL, share, System::nanoTime);
-    private final MetricsCollector collector = new MetricsCollector("main", table, Duration.ZERO, 1_000_000, listener);
+    private final MetricsTable table = new MetricsTable(INTERVAL, share, Clocks.steady(System::nanoTime));
+    private final MetricsCollector collector =
+            new MetricsCollector("main", table, Duration.ZERO, 1_000_000, listener, TaskRunner.SYSTEM);
     private final Subscription subscription = new Subscription(TelemetrySettings.DEFAULT);
     private final AtomicLong now = new AtomicLong();
     private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);

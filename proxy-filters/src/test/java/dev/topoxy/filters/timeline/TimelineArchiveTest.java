@@ -11,6 +11,8 @@ import dev.topoxy.filters.diagnosis.ProblemEvent;
 import dev.topoxy.filters.diagnosis.SimulatedGroup;
 import dev.topoxy.filters.fleet.RecordBytes;
 import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.timeline.TimelineEvent.Category;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,8 +77,12 @@ class TimelineArchiveTest {
     }
 
     private final class Proxy {
-        private final Timelines timelines = new Timelines(HeapShare.unlimited());
-        private final TimelineArchive archive = new TimelineArchive(timelines, store, () -> group.now, Runnable::run);
+        private final Timelines timelines = new Timelines(HeapShare.unlimited(), System::nanoTime);
+        private final TimelineArchive archive = new TimelineArchive(
+                timelines,
+                store,
+                () -> group.now,
+                Clocks.inline(ModelClock.SYSTEM).newQueue("timelines"));
 
         private void diagnose() {
             Application application = group.application();
@@ -214,7 +220,7 @@ class TimelineArchiveTest {
     @Test
     void a_restless_application_leaves_room_for_the_others() {
         HeapShare share = HeapShare.ofBytes(40_000);
-        Timelines timelines = new Timelines(share);
+        Timelines timelines = new Timelines(share, System::nanoTime);
         for (int i = 0; i < 200; i++) {
             Problem problem = Problem.of(Kind.RESTORING, "0_" + i, "Restoring " + i, "x".repeat(300) + i, group.now);
             timelines.record(group.application(), TimelineEvents.open(List.of(problem), group.now), Duration.ZERO);

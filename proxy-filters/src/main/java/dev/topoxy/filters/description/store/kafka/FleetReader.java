@@ -33,7 +33,7 @@ final class FleetReader implements Reader {
 
     private final String topic;
     private final FleetLayout layout;
-    private final FleetTopic.Receiver receiver;
+    private final FleetTransport.Receiver receiver;
     private final Consumer<TopicRecord> sink;
     private final KafkaConsumer<String, byte[]> consumer;
     private final EndOffsets endOffsets;
@@ -62,7 +62,7 @@ final class FleetReader implements Reader {
             Duration fetchWait,
             FleetLayout layout,
             LongPredicate isOwn,
-            FleetTopic.Receiver receiver,
+            FleetTransport.Receiver receiver,
             Consumer<TopicRecord> sink) {
         this.isOwn = isOwn;
         this.topic = settings.topic();

@@ -20,30 +20,12 @@ import org.slf4j.LoggerFactory;
  * has an interest in their group, unless they name another cluster. It may also receive its own. Only one thread may
  * send.
  */
-public final class FleetTopic implements AutoCloseable {
+public final class FleetTopic implements FleetTransport {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FleetTopic.class), Duration.ofMinutes(1));
 
     private static final Duration MAX_FETCH_WAIT = Duration.ofSeconds(4);
-
-    /** Receives messages. One thread calls all methods, which must not throw exceptions. */
-    public interface Receiver {
-
-        /** Handles a message about a group. It may contain anything. */
-        void receive(String groupId, byte[] message);
-
-        /** Notes that a pointer to a message of this proxy has arrived. The message is not fetched for it. */
-        default void skippedOwn() {}
-
-        /** Returns the groups to read from now on. Called about once per second. */
-        default Interest interest() {
-            return Interest.ALL;
-        }
-
-        /** Notes that new messages of these groups arrive. Called when they change, and every five seconds while it holds. */
-        default void receiving(Interest interest) {}
-    }
 
     private final ProxiedCluster cluster;
     private final Receiver receiver;
@@ -76,7 +58,7 @@ public final class FleetTopic implements AutoCloseable {
      * @param interval time between two messages of a proxy about a group
      * @return the topic, or empty if the settings disable it
      */
-    public static Optional<FleetTopic> open(
+    public static Optional<FleetTransport> open(
             Map<String, ?> storeConfig,
             ProxiedCluster cluster,
             boolean forSidecars,
@@ -107,6 +89,7 @@ public final class FleetTopic implements AutoCloseable {
      * @param groupId empty for a message that sidecars do not need
      * @return false if the topic cannot be used at the moment
      */
+    @Override
     public boolean send(String groupId, byte[] message) {
         if (!topic.ready().isDone()) {
             return false;
@@ -120,6 +103,7 @@ public final class FleetTopic implements AutoCloseable {
     }
 
     /** Waits until the brokers have the messages, and sends their pointers. Blocks up to the timeouts of the producer. */
+    @Override
     public void flush() throws InterruptedException {
         indexed.clear();
         try {

@@ -1,0 +1,277 @@
+package dev.topoxy.filters.cluster;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.cluster.ModelSettings.DescriptionStore;
+import dev.topoxy.filters.deploy.DeploymentFilters;
+import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
+import dev.topoxy.filters.discovery.DiscoveredGroups;
+import dev.topoxy.filters.discovery.Discovery;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.fleet.FleetExchange;
+import dev.topoxy.filters.group.ConsumerGroups;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.group.classic.ClassicGroups;
+import dev.topoxy.filters.offset.BrokerQueries;
+import dev.topoxy.filters.offset.OffsetFeature;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.telemetry.LiveMetrics;
+import dev.topoxy.filters.telemetry.TelemetryFilters;
+import dev.topoxy.filters.traffic.TopicUse;
+import dev.topoxy.filters.traffic.Traffic;
+import dev.topoxy.filters.version.GroupCatalog;
+import dev.topoxy.filters.version.TopologyVersions;
+import dev.topoxy.filters.version.TopologyWatcher;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Assembles all that a proxy knows about one cluster. As a {@link Feature}, it learns from the traffic of clients. It
+ * takes all time and threads from one {@link TaskRunner}, and only reaches the outside through {@link BrokerQueries} and
+ * the parts of its {@link ModelSettings}.
+ *
+ * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the model, while
+ * others use it.
+ */
+public final class ClusterModel implements Feature, AutoCloseable {
+
+    private static final ModelSettings ALL_OFF =
+            new ModelSettings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    private final ModelSetup setup;
+    private final TaskRunner runner;
+    private final ModelClock clock;
+    private final BrokerQueries queries;
+    private final GroupRegistry groups;
+    private final Traffic traffic;
+    private final OffsetFeature offsets;
+    private final Fleet fleet;
+    private final TopologyWatcher topologies;
+    private final RollingDeployments deployments;
+    private final Feature observers;
+    private final DiagnosisTimer diagnosis;
+
+    private ModelSettings settings = ALL_OFF;
+    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+    private Optional<TelemetryFilters> telemetry = Optional.empty();
+    private Optional<FleetExchange> fleetExchange = Optional.empty();
+    private Optional<Discovery> discovery = Optional.empty();
+
+    /** Outlasts a time without any feature, because the first one has subscribed to the groups for good. */
+    private Optional<Applications> latest = Optional.empty();
+
+    private volatile Optional<Applications> applications = Optional.empty();
+    private volatile Feature features = Feature.NONE;
+
+    /** Creates a model that learns nothing until it is configured. */
+    public ClusterModel(ModelSetup setup, BrokerQueries queries, TaskRunner runner) {
+        this.setup = setup;
+        this.queries = queries;
+        this.runner = runner;
+        clock = runner.clock();
+        HeapShare share = setup.groupsShare();
+        groups = new GroupRegistry(share, clock::nanoTime, clock);
+        traffic = new Traffic(share, clock::nanoTime, clock);
+        groups.subscribe(traffic::record);
+        offsets = new OffsetFeature(setup.cluster(), groups, traffic, queries, share, runner);
+        fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
+        if (setup.ownApplicationsOnly()) {
+            fleet.showOwnGroupsOnly();
+        }
+        topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
+        groups.subscribe(topologies::record);
+        deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
+        observers = Feature.inOrder(List.of(
+                groups,
+                new ClassicGroups(groups, share),
+                new ConsumerGroups(groups, traffic.names()::nameOf),
+                traffic,
+                offsets));
+        diagnosis = new DiagnosisTimer(setup.cluster(), () -> applications, runner);
+    }
+
+    /** Applies settings. Connections that are open keep their filters and observers. */
+    public void configure(ModelSettings next) {
+        ModelSettings previous = settings;
+        settings = next;
+        configureDescriptions(previous);
+        if (!next.telemetryInterval().equals(previous.telemetryInterval())
+                || !next.fleet().equals(previous.fleet())) {
+            stopFleetExchange();
+            fleet.reset(next.fleetInterval());
+        }
+        configureTelemetry(previous);
+        fleetExchange = fleetExchange.or(() -> next.fleet().map(this::startFleetExchange));
+        configureDiscovery(previous);
+        features = attach();
+        applications = descriptions.isEmpty() && telemetry.isEmpty() && discovery.isEmpty()
+                ? Optional.empty()
+                : Optional.of(newApplications());
+        latest = applications.or(() -> latest);
+        latest.ifPresent(each -> each.storeTimelinesIn(
+                next.descriptions().flatMap(store -> store.service().history()).flatMap(TopologyHistory::timelines)));
+    }
+
+    private void configureDescriptions(ModelSettings previous) {
+        Optional<DescriptionStore> store = settings.descriptions();
+        deployments.configure(store.map(DescriptionStore::changes).orElse(TopologyChangeSettings.OFF));
+        if (!store.map(DescriptionStore::settings)
+                .equals(previous.descriptions().map(DescriptionStore::settings))) {
+            descriptions = store.map(each -> new TopologyDescriptionFilters(
+                    each.service(),
+                    each.settings(),
+                    groups,
+                    setup.topologyListener(),
+                    setup.groupsShare(),
+                    clock::nanoTime));
+        }
+    }
+
+    private void configureTelemetry(ModelSettings previous) {
+        if (telemetry.isPresent() && settings.telemetryInterval().equals(previous.telemetryInterval())) {
+            settings.telemetry().ifPresent(telemetry.get()::configure);
+            return;
+        }
+        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry = settings.telemetry()
+                .map(each -> new TelemetryFilters(
+                        setup.cluster(),
+                        each,
+                        setup.telemetryShare(),
+                        setup.groupsShare(),
+                        setup.telemetryListener(),
+                        runner));
+        telemetry.ifPresent(filters -> filters.nameTopicsWith(topologies::topicsRead));
+    }
+
+    private FleetExchange startFleetExchange(FleetTransport.Connector connector) {
+        FleetExchange exchange = new FleetExchange(
+                fleet,
+                setup.mode(),
+                telemetry.map(TelemetryFilters::exchange),
+                setup.telemetryShare(),
+                clock::nanoTime,
+                clock);
+        exchange.join(connector, runner.newQueue("fleet-" + setup.cluster()));
+        return exchange;
+    }
+
+    private void stopFleetExchange() {
+        fleetExchange.ifPresent(FleetExchange::close);
+        fleetExchange = Optional.empty();
+    }
+
+    private void configureDiscovery(ModelSettings previous) {
+        if (settings.discovery().equals(previous.discovery())) {
+            return;
+        }
+        discovery.ifPresent(Discovery::close);
+        discovery = settings.discovery()
+                .map(connector ->
+                        new Discovery(setup.cluster(), fleet, connector, queries, setup.groupsShare(), runner));
+        discovery.ifPresent(Discovery::start);
+        topologies.include(discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE));
+    }
+
+    /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
+    private Feature attach() {
+        return Feature.inOrder(List.of(
+                descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
+                descriptions
+                        .<Feature>map(each -> new DeploymentFilters(deployments, each))
+                        .orElse(Feature.NONE),
+                descriptions.map(Feature.class::cast).orElse(Feature.NONE),
+                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
+                descriptions.isPresent() || telemetry.isPresent() ? observers : Feature.NONE));
+    }
+
+    private Applications newApplications() {
+        LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+        Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
+        Optional<DescriptionStore> store = settings.descriptions();
+        TopologyVersions versions = new TopologyVersions(
+                topologies,
+                live,
+                history,
+                store.map(each -> each.settings().maxBytes()).orElse(0),
+                store.map(DescriptionStore::lineage).orElse((group, version) -> {}),
+                setup.groupsShare(),
+                clock);
+        GroupCatalog catalog = new GroupCatalog(
+                setup.cluster(),
+                groups,
+                history,
+                versions,
+                deployments::find,
+                deployments::allowed,
+                setup.summaries(),
+                clock);
+        return latest.map(previous -> previous.with(catalog, fleet, live))
+                .orElseGet(() -> new Applications(
+                                catalog,
+                                fleet,
+                                live,
+                                new ClusterOffsets(
+                                        offsets.tracker(),
+                                        offsets::tick,
+                                        fleet,
+                                        setup.mode(),
+                                        setup.groupsShare().part(6),
+                                        clock::nanoTime,
+                                        clock),
+                                setup.groupsShare(),
+                                setup.telemetryShare(),
+                                runner)
+                        .with(TrafficSource.sharing(traffic, fleet)));
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return features.filters(connection);
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return features.observers(connection);
+    }
+
+    @Override
+    public void clusterIdReported(String clusterId) {
+        features.clusterIdReported(clusterId);
+    }
+
+    /** Returns the applications that readers may see, or empty if the model is turned off. */
+    public Optional<Applications> applications() {
+        return applications.map(all -> setup.ownApplicationsOnly() ? all.restrictedTo(this::isOwn) : all);
+    }
+
+    /** Any client can name a group, but the brokers only accept a member or a commit from one that may read it. */
+    private boolean isOwn(String groupId) {
+        return groups.hasAcceptedMembers(groupId) || offsets.tracker().hasCommittedHere(groupId);
+    }
+
+    public RollingDeployments deployments() {
+        return deployments;
+    }
+
+    /** Stores the timelines and sends last summaries. Blocks for a few seconds at most. */
+    @Override
+    public void close() {
+        diagnosis.close();
+        applications.ifPresent(Applications::close);
+        discovery.ifPresent(Discovery::close);
+        stopFleetExchange();
+        telemetry.ifPresent(TelemetryFilters::close);
+        offsets.close();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.topoxy.filters.cluster;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.telemetry.TelemetryListener;
+import dev.topoxy.filters.version.TopologySummaryCache;
+
+/**
+ * What stays the same for the life of a {@link ClusterModel}.
+ *
+ * @param cluster the name of the cluster
+ * @param ownApplicationsOnly whether readers only see the applications whose clients use this proxy
+ * @param groupsShare holds groups, members, offsets and problems
+ * @param telemetryShare holds the metrics that clients report
+ */
+public record ModelSetup(
+        String cluster,
+        Mode mode,
+        boolean ownApplicationsOnly,
+        HeapShare groupsShare,
+        HeapShare telemetryShare,
+        TopologySummaryCache summaries,
+        TopologyListener topologyListener,
+        TelemetryListener telemetryListener) {}

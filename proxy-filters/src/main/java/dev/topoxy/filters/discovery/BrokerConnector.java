@@ -1,0 +1,17 @@
+package dev.topoxy.filters.discovery;
+
+import dev.topoxy.filters.support.KafkaAccess;
+
+/** Reaches real brokers. */
+public record BrokerConnector(KafkaAccess access) implements Brokers.Connector {
+
+    @Override
+    public Brokers open(int maxResponseBytes) {
+        return BrokerClient.open(access, maxResponseBytes);
+    }
+
+    @Override
+    public boolean hasCredentials() {
+        return access.hasCredentials();
+    }
+}

@@ -1,0 +1,107 @@
+package dev.topoxy.filters.testkit;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.cluster.ClusterModel;
+import dev.topoxy.filters.cluster.ModelSettings;
+import dev.topoxy.filters.cluster.ModelSetup;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
+import dev.topoxy.filters.discovery.Brokers;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.offset.AdminConnection;
+import dev.topoxy.filters.offset.AdminQueries;
+import dev.topoxy.filters.offset.BrokerQueries;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.telemetry.TelemetryListener;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
+import dev.topoxy.filters.version.TopologySummaryCache;
+import java.util.Optional;
+
+/** Builds the model that the program runs. By default it is a gateway that is alone, has no store, and asks no broker. */
+public final class TestModel {
+
+    private final TaskRunner runner;
+    private Mode mode = Mode.GATEWAY;
+    private boolean ownApplicationsOnly;
+    private HeapShare groupsShare = HeapShare.unlimited();
+    private HeapShare telemetryShare = HeapShare.unlimited();
+    private BrokerQueries queries;
+    private Optional<ModelSettings.DescriptionStore> descriptions = Optional.empty();
+    private Optional<TelemetrySettings> telemetry = Optional.of(TelemetrySettings.DEFAULT);
+    private Optional<FleetTransport.Connector> fleet = Optional.empty();
+    private Optional<Brokers.Connector> discovery = Optional.empty();
+
+    private TestModel(TaskRunner runner) {
+        this.runner = runner;
+        queries = new AdminQueries(new AdminConnection("main", runner.clock()::nanoTime));
+    }
+
+    public static TestModel on(TaskRunner runner) {
+        return new TestModel(runner);
+    }
+
+    public TestModel mode(Mode value) {
+        mode = value;
+        return this;
+    }
+
+    public TestModel ownApplicationsOnly() {
+        ownApplicationsOnly = true;
+        return this;
+    }
+
+    public TestModel heap(HeapShare forGroups, HeapShare forTelemetry) {
+        groupsShare = forGroups;
+        telemetryShare = forTelemetry;
+        return this;
+    }
+
+    public TestModel queries(BrokerQueries value) {
+        queries = value;
+        return this;
+    }
+
+    public TestModel descriptions(TopologyDescriptionService service) {
+        descriptions = Optional.of(new ModelSettings.DescriptionStore(
+                service, TopologyDescriptionSettings.memory(), TopologyChangeSettings.OFF, (group, version) -> {}));
+        return this;
+    }
+
+    public TestModel telemetry(Optional<TelemetrySettings> value) {
+        telemetry = value;
+        return this;
+    }
+
+    public TestModel fleet(FleetTransport.Connector connector) {
+        fleet = Optional.of(connector);
+        return this;
+    }
+
+    public TestModel discovery(Brokers.Connector connector) {
+        discovery = Optional.of(connector);
+        return this;
+    }
+
+    public ModelSettings settings() {
+        return new ModelSettings(descriptions, telemetry, fleet, discovery);
+    }
+
+    public ClusterModel start() {
+        var setup = new ModelSetup(
+                "main",
+                mode,
+                ownApplicationsOnly,
+                groupsShare,
+                telemetryShare,
+                new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
+                TopologyListener.NONE,
+                TelemetryListener.NONE);
+        ClusterModel model = new ClusterModel(setup, queries, runner);
+        model.configure(settings());
+        return model;
+    }
+}
