@@ -4,19 +4,27 @@ import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 
 import dev.topoxy.incident.Instance.OnFailure;
+import dev.topoxy.testkit.KafkaBroker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.streams.StreamsBuilder;
 
 /** Incidents in which a topic, a right or a record is wrong, and the broker says so. */
 final class BrokerIncidents {
 
     static final List<Incident> ALL = List.of(
+            Incident.of("timeout-episodes", CLASSIC.exactlyOnce(), BrokerIncidents::transactionsTimeOutInEpisodes),
+            Incident.ofLag(
+                    "brokers-down",
+                    CLASSIC.exactlyOnce().times(2).sidecars().onOwnCluster(),
+                    BrokerIncidents::twoOfThreeBrokersDie),
             Incident.of("late-transaction-a", STREAMS.exactlyOnce(), BrokerIncidents::transactionTimesOut),
             Incident.of("late-transaction-b", CLASSIC.exactlyOnce().sidecars(), BrokerIncidents::transactionTimesOut),
             Incident.of("large-record-a", STREAMS, BrokerIncidents::recordIsTooLarge),
@@ -89,9 +97,9 @@ final class BrokerIncidents {
         recordIsTooLarge(scene);
     }
 
-    private static void transactionTimesOut(Scene scene) throws Exception {
-        AtomicBoolean fixed = new AtomicBoolean();
-        scene.run(builder -> builder.<String, String>stream(scene.input)
+    /** Returns a topology that pauses in the middle of a transaction at the value "slow", until it is fixed. */
+    private static Consumer<StreamsBuilder> pausing(Scene scene, AtomicBoolean fixed) {
+        return builder -> builder.<String, String>stream(scene.input)
                 .flatMapValues(value -> value.equals("slow") ? List.of("first write", value) : List.of(value))
                 .peek((key, value) -> {
                     if (value.equals("slow") && !fixed.get()) {
@@ -99,11 +107,44 @@ final class BrokerIncidents {
                         scene.watch.evidence();
                     }
                 })
-                .to(scene.output));
+                .to(scene.output);
+    }
+
+    private static void transactionTimesOut(Scene scene) throws Exception {
+        AtomicBoolean fixed = new AtomicBoolean();
+        scene.run(pausing(scene, fixed));
         scene.send("slow");
         scene.watch.expect("transaction_timeout", "transaction.timeout.ms");
 
         fixed.set(true);
+        scene.expectRecovery();
+    }
+
+    private static void transactionsTimeOutInEpisodes(Scene scene) throws Exception {
+        AtomicBoolean fixed = new AtomicBoolean();
+        scene.run(pausing(scene, fixed));
+        for (int episode = 0; episode < 3; episode++) {
+            fixed.set(false);
+            scene.send("slow");
+            scene.watch.expectOnce("transaction_timeout", "transaction.timeout.ms");
+
+            fixed.set(true);
+            scene.expectRecovery();
+        }
+    }
+
+    private static void twoOfThreeBrokersDie(Scene scene) throws Exception {
+        scene.onFailure = OnFailure.REPLACE_THREAD;
+        scene.run(scene.aggregating());
+        List<KafkaBroker> victims = scene.stage.cluster.brokers().subList(1, 3);
+        scene.watch.evidence();
+        victims.forEach(KafkaBroker::kill9);
+        scene.watch.expectLasting("broker_unavailable");
+
+        victims.forEach(KafkaBroker::start);
+        scene.stage.cluster.awaitReady();
+        scene.watch.note("the brokers are back");
+        scene.awaitRunning();
         scene.expectRecovery();
     }
 

@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 record Incident(String name, Setup setup, Duration bound, Script script) {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
+    static final Duration SOON = Duration.ofSeconds(30);
 
     /** Causes the incident and checks its diagnosis. */
     interface Script {

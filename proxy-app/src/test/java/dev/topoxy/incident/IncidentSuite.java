@@ -4,6 +4,8 @@ import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -22,11 +26,11 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Plays incidents side by side on one broker. The system property {@code topoxy.incidents} selects some by a pattern. */
+/** Plays incidents side by side on one broker, either to check a live proxy or to record them. */
 public final class IncidentSuite {
 
     /** Time between the starts of two incidents, so that their applications do not start at once. */
-    private static final Duration STAGGER = Duration.ofSeconds(1);
+    private static final Duration STAGGER = Duration.ofSeconds(2);
 
     private static final ClusterSpec CLUSTER = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withSasl(BrokerSasl.withAdmin().withPlainUser(Scene.USER, Scene.PASSWORD))
@@ -37,6 +41,21 @@ public final class IncidentSuite {
             .withProperty("group.streams.min.heartbeat.interval.ms", "3000")
             .withProperty("group.streams.heartbeat.interval.ms", "3000")
             .withProperty("transaction.abort.timed.out.transaction.cleanup.interval.ms", "2000");
+
+    private static final ClusterSpec THREE_BROKERS =
+            ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2).withProperty("min.insync.replicas", "2");
+
+    /** Those that take longest start first. */
+    static final List<Incident> ALL = Stream.of(
+                    QuietSituations.ALL,
+                    BrokerIncidents.ALL,
+                    GroupIncidents.ALL,
+                    OffsetIncidents.ALL,
+                    LoopIncidents.ALL,
+                    OldClientIncidents.ALL,
+                    SettingIncidents.ALL)
+            .flatMap(List::stream)
+            .toList();
 
     /**
      * The result of an incident.
@@ -52,23 +71,41 @@ public final class IncidentSuite {
             Optional<Duration> timeToEnd,
             Optional<AssertionError> failure) {}
 
-    private IncidentSuite() {}
+    private final Path directory;
+    private final boolean records;
 
-    /** Plays the incidents, and writes logs and what the API has shown to a directory. */
-    public static List<Outcome> play(Path directory) throws InterruptedException, ExecutionException {
-        Pattern selected = Pattern.compile(System.getProperty("topoxy.incidents", ""));
-        // Those that take longest start first.
-        List<Incident> incidents = Stream.of(
-                        QuietSituations.ALL,
-                        LoopIncidents.ALL,
-                        OldClientIncidents.ALL,
-                        OffsetIncidents.ALL,
-                        BrokerIncidents.ALL,
-                        SettingIncidents.ALL)
-                .flatMap(List::stream)
-                .filter(incident -> selected.matcher(incident.name()).find())
+    private IncidentSuite(Path directory, boolean records) {
+        this.directory = directory;
+        this.records = records;
+    }
+
+    /** Plays the incidents whose names contain a pattern. Writes logs and what the API has shown to a directory. */
+    public static List<Outcome> play(Pattern names, Path directory) throws InterruptedException, ExecutionException {
+        return new IncidentSuite(directory, false).run(names);
+    }
+
+    /** Like {@link #play}, but replaces the recordings of the incidents instead of checking the proxy. */
+    static List<Outcome> record(Pattern names, Path directory) throws InterruptedException, ExecutionException {
+        return new IncidentSuite(directory, true).run(names);
+    }
+
+    private List<Outcome> run(Pattern names) throws InterruptedException, ExecutionException {
+        Map<Boolean, List<Incident>> byOwnCluster = ALL.stream()
+                .filter(incident -> names.matcher(incident.name()).find())
+                .collect(Collectors.partitioningBy(incident -> incident.setup().hasOwnCluster()));
+        List<CompletableFuture<Outcome>> alone = byOwnCluster.getOrDefault(true, List.of()).stream()
+                .map(incident -> inOwnThread(incident, () -> playOnOwnCluster(incident)))
                 .toList();
-        try (Stage stage = new Stage(CLUSTER, Map.of(), directory)) {
+        List<Outcome> together = playTogether(byOwnCluster.getOrDefault(false, List.of()));
+        return Stream.concat(together.stream(), alone.stream().map(CompletableFuture::join))
+                .toList();
+    }
+
+    private List<Outcome> playTogether(List<Incident> incidents) throws InterruptedException, ExecutionException {
+        if (incidents.isEmpty()) {
+            return List.of();
+        }
+        try (Stage stage = stage(CLUSTER, directory)) {
             stage.admin
                     .createAcls(Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                             .map(IncidentSuite::allowAll)
@@ -78,12 +115,31 @@ public final class IncidentSuite {
             incidents.forEach(incident -> stage.proxies(incident.setup().route()));
             List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
             for (Incident incident : incidents) {
-                outcomes.add(CompletableFuture.supplyAsync(
-                        () -> play(stage, incident), task -> new Thread(task, incident.name()).start()));
+                outcomes.add(inOwnThread(incident, () -> play(stage, incident)));
                 Scene.take(STAGGER);
             }
             return outcomes.stream().map(CompletableFuture::join).toList();
         }
+    }
+
+    private Outcome playOnOwnCluster(Incident incident) {
+        try (Stage stage = stage(THREE_BROKERS, Files.createDirectories(directory.resolve(incident.name())))) {
+            return play(stage, incident);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Stage stage(ClusterSpec cluster, Path logs) {
+        Stage stage = new Stage(cluster, Map.of(), logs);
+        if (records) {
+            stage.startRecording();
+        }
+        return stage;
+    }
+
+    private static CompletableFuture<Outcome> inOwnThread(Incident incident, Supplier<Outcome> play) {
+        return CompletableFuture.supplyAsync(play, task -> new Thread(task, incident.name()).start());
     }
 
     private static AclBinding allowAll(ResourceType type) {
@@ -94,10 +150,11 @@ public final class IncidentSuite {
 
     private static Outcome play(Stage stage, Incident incident) {
         String name = incident.name() + " (" + incident.setup() + ")";
-        try (Scene scene = new Scene(stage, incident.name(), incident.setup())) {
+        try (Scene scene = new Scene(stage, incident.name(), incident.setup(), incident.bound())) {
             Optional<AssertionError> failure = Optional.empty();
             try {
                 incident.script().play(scene);
+                scene.watch.finish();
             } catch (Exception | AssertionError e) {
                 scene.watch.note("FAILED: " + e);
                 failure = Optional.of(new AssertionError(name + "\n" + scene.watch.journal(), e));

@@ -1,18 +1,35 @@
 package dev.topoxy.incident;
 
 import dev.topoxy.testkit.Workspace;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** What the API has shown of each incident is in {@code target/incidents}, beside the logs of the proxies. */
-@Tag("exclusive")
+/**
+ * Checks with a few incidents that gateways, sidecars, a viewer and a proxy without credentials are wired correctly. Replays
+ * of recordings check the diagnosis of all incidents. The system property {@code topoxy.incidents} selects others by a
+ * pattern. What the API has shown of each is in {@code target/incidents}, beside the logs of the proxies.
+ */
+@Tag("long")
 class IncidentsIT {
+
+    private static final String WIRING = String.join(
+            "|",
+            "poison-with-sidecar",
+            "future-timestamp",
+            "poison-consumer",
+            "old-password",
+            "no-key",
+            "quota",
+            "uneven-join",
+            "old-client-missing-input");
 
     @TestFactory
     Stream<DynamicTest> each_incident_gets_its_diagnosis() throws Exception {
-        return IncidentSuite.play(Workspace.target("incidents")).stream()
+        Pattern names = Pattern.compile(System.getProperty("topoxy.incidents", WIRING));
+        return IncidentSuite.play(names, Workspace.target("incidents")).stream()
                 .map(outcome -> DynamicTest.dynamicTest(outcome.name(), () -> {
                     if (outcome.failure().isPresent()) {
                         throw outcome.failure().get();

@@ -26,19 +26,22 @@ final class Instance {
     private final Properties settings;
     private final OnFailure onFailure;
     private final Watch watch;
+    private final ClientTap tap;
     private volatile @Nullable KafkaStreams running;
     private int restarts;
 
-    Instance(Supplier<Topology> topology, Properties settings, OnFailure onFailure, Watch watch) {
+    Instance(Supplier<Topology> topology, Properties settings, OnFailure onFailure, Watch watch, ClientTap tap) {
         this.topology = topology;
         this.settings = settings;
         this.onFailure = onFailure;
         this.watch = watch;
+        this.tap = tap;
     }
 
     /** Starts the instance, after stopping it if necessary. */
     synchronized void start() {
         stop();
+        tap.mend();
         KafkaStreams streams = new KafkaStreams(topology.get(), settings);
         streams.setUncaughtExceptionHandler(failure -> {
             watch.failed(failure);
@@ -77,6 +80,12 @@ final class Instance {
     KafkaStreams.State state() {
         KafkaStreams streams = running;
         return streams == null ? KafkaStreams.State.NOT_RUNNING : streams.state();
+    }
+
+    /** Ends the instance like {@code kill -9}: its connections close, and it sends nothing more. */
+    synchronized void kill() {
+        tap.cut();
+        stop();
     }
 
     synchronized void stop() {

@@ -4,12 +4,13 @@ import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.incident.Instance.OnFailure;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -83,15 +84,16 @@ final class LoopIncidents {
         scene.expectRecovery();
     }
 
-    /** Expects a loop that names the committed offset, from which its command finds the suspect record. */
     private static void expectStuck(Scene scene, String kind, long suspect) throws Exception {
-        JsonNode problem = scene.watch.expect(kind, scene.input, "partition 0");
+        scene.watch.expect(kind, scene.input, "partition 0");
+        expectCommittedOffset(scene, suspect);
+    }
+
+    /** Expects that the problem names the committed offset, from which its command finds the suspect record. */
+    private static void expectCommittedOffset(Scene scene, long suspect) throws Exception {
         long committed = scene.committed();
         assertThat(committed).isLessThanOrEqualTo(suspect);
-        assertThat(problem.path("offset").asLong()).isEqualTo(committed);
-        assertThat(problem.path("command").asText())
-                .startsWith("kafka-console-consumer.sh")
-                .contains("--topic " + scene.input + " --partition 0 --offset " + committed);
+        scene.watch.expectOffset(scene.input, committed);
     }
 
     private static void sidecarRestartsWithItsApplication(Scene scene) throws Exception {
@@ -101,14 +103,16 @@ final class LoopIncidents {
         scene.run(rejecting(scene, new AtomicBoolean()));
         long suspect = scene.send(POISON);
         Instance instance = scene.instances.get(0);
-        // A sidecar that stops on a busy machine may not share its last commit. The second run then shows progress.
-        for (int restart = 0; restart < 4; restart++) {
+        for (int restart = 0; restart < 3; restart++) {
             Awaitility.await().atMost(Scene.PATIENCE).until(() -> instance.state() == KafkaStreams.State.ERROR);
+            Instant stopped = Instant.now();
             sidecar.process().restart();
+            scene.restarted(sidecar, stopped);
             scene.watch.repetition(instance);
             instance.start();
         }
-        expectStuck(scene, "restart_loop", suspect);
+        scene.watch.expectOnce("restart_loop", scene.input, "partition 0");
+        expectCommittedOffset(scene, suspect);
     }
 
     private static void recordTakesTooLong(Scene scene) throws Exception {
@@ -129,19 +133,21 @@ final class LoopIncidents {
     }
 
     private static void crashesAgainAndAgain(Scene scene) throws Exception {
-        AtomicBoolean outOfMemory = new AtomicBoolean();
+        AtomicBoolean leaks = new AtomicBoolean();
+        AtomicReference<Instant> outOfMemory = new AtomicReference<>(Instant.MAX);
         scene.onFailure = OnFailure.RESTART;
         scene.run(scene.copying(value -> {
-            if (outOfMemory.getAndSet(false)) {
+            // Each run commits a few times after its first record, and then fails.
+            outOfMemory.compareAndSet(Instant.MAX, Instant.now().plusSeconds(8));
+            if (leaks.get() && Instant.now().isAfter(outOfMemory.get())) {
+                outOfMemory.set(Instant.MAX);
                 throw new IllegalStateException("Out of memory");
             }
         }));
-        for (int crash = 0; crash < 4; crash++) {
-            scene.awaitProgress();
-            outOfMemory.set(true);
-            Awaitility.await().atMost(Scene.PATIENCE).untilFalse(outOfMemory);
-        }
+        leaks.set(true);
         scene.watch.expect("restart_loop", "keeps restarting");
+
+        leaks.set(false);
         scene.expectRecovery();
     }
 
@@ -156,7 +162,7 @@ final class LoopIncidents {
                 throw new IllegalArgumentException("Invalid JSON");
             }
         });
-        scene.awaitProgress();
+        scene.awaitWorking();
         expectStuck(scene, "restart_loop", scene.send(POISON));
     }
 
@@ -194,7 +200,7 @@ final class LoopIncidents {
                 }
             }
         });
-        scene.awaitProgress();
+        scene.awaitWorking();
         scene.send(POISON);
         scene.watch.expect("transaction_loop", scene.input);
     }

@@ -4,6 +4,7 @@ import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.recording.Mark.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +29,11 @@ final class OffsetIncidents {
 
     private static void processorIsTooSlow(Scene scene) throws Exception {
         scene.start(scene.copying(value -> Scene.take(Duration.ofMillis(250))));
-        scene.awaitProgress();
+        scene.awaitWorking();
         scene.watch.evidence();
         scene.feed(10);
         scene.watch.expect("falling_behind", scene.input);
-        scene.watch.await(details -> assertThat(details.path("lag").asLong()).isGreaterThan(200));
+        scene.watch.expectFigure(Quantity.LAG, 200, Integer.MAX_VALUE);
     }
 
     private static void processorNeverReturns(Scene scene) throws Exception {
@@ -46,7 +47,7 @@ final class OffsetIncidents {
         scene.watch.evidence();
         scene.send("blocking");
         scene.watch.expect("no_progress", scene.input);
-        scene.watch.await(details -> assertThat(details.path("lag").asLong()).isGreaterThan(100));
+        scene.watch.expectFigure(Quantity.LAG, 100, Integer.MAX_VALUE);
 
         answer.complete(true);
         scene.expectRecovery();
@@ -73,14 +74,11 @@ final class OffsetIncidents {
         scene.run(scene.copying());
         scene.stop();
         scene.watch.evidence();
-        scene.watch.await(details -> {
-            if (details.path("noMetrics").asText().contains("enable.metrics.push")) {
-                throw new IllegalStateException("The settings of a stopped application are blamed");
-            }
-            assertThat(details.path("problems")).isNotEmpty();
-        });
+        scene.watch.checkAlways(details -> assertThat(details.path("noMetrics").asText())
+                .as("the reason for missing metrics")
+                .doesNotContain("enable.metrics.push"));
         scene.watch.expect("stopped", "records wait");
-        scene.watch.await(details -> assertThat(details.path("lag").asLong()).isGreaterThan(100));
+        scene.watch.expectFigure(Quantity.LAG, 100, Integer.MAX_VALUE);
 
         scene.restart();
         scene.expectRecovery();
@@ -88,7 +86,7 @@ final class OffsetIncidents {
 
     private static void unreadRecordsAreDeleted(Scene scene) throws Exception {
         scene.start(scene.copying());
-        scene.awaitProgress();
+        scene.awaitWorking();
         scene.stop();
         scene.burst(2 * 125);
         long end = scene.send("ordinary") + 1;
@@ -100,7 +98,7 @@ final class OffsetIncidents {
                 .get();
         scene.restart();
         scene.feed(4);
-        scene.watch.expect("records_lost", scene.input, "126");
+        scene.watch.expectOnce("records_lost", scene.input, "126");
         scene.expectRecovery();
     }
 }

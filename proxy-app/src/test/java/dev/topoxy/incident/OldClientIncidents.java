@@ -1,11 +1,10 @@
 package dev.topoxy.incident;
 
 import static dev.topoxy.incident.Setup.CLASSIC;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.ClassicApp;
 import dev.topoxy.testkit.KafkaArtifacts;
+import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 
@@ -37,21 +36,22 @@ final class OldClientIncidents {
     private static ClassicApp run(Scene scene) throws Exception {
         scene.feed(4);
         ClassicApp app = start(scene);
-        scene.awaitProgress();
-        scene.watch.awaitHealthy();
+        scene.awaitWorking();
         return app;
     }
 
     private static void restartsAtOneRecord(Scene scene) throws Exception {
         ClassicApp app = run(scene);
         scene.send(FragileCopy.POISON);
-        for (int restart = 0; restart < 3; restart++) {
-            Awaitility.await().atMost(Scene.PATIENCE).until(() -> !app.jvm().isAlive());
-            scene.watch.repetition(app);
-            app.restart();
-        }
-        JsonNode problem = scene.watch.expect("restart_loop", scene.input, "partition 0");
-        assertThat(problem.path("offset").asLong()).isEqualTo(scene.committed());
+        var restarting = scene.every(Duration.ofSeconds(10), () -> {
+            if (!app.jvm().isAlive()) {
+                scene.watch.repetition(app);
+                app.restart();
+            }
+        });
+        scene.watch.expect("restart_loop", scene.input, "partition 0");
+        restarting.cancel(false);
+        scene.watch.expectOffset(scene.input, scene.committed());
     }
 
     private static void transactionTimesOut(Scene scene) throws Exception {

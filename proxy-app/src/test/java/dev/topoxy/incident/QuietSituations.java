@@ -2,14 +2,19 @@ package dev.topoxy.incident;
 
 import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
-import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.recording.Mark.Quantity;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
@@ -19,6 +24,9 @@ import org.awaitility.Awaitility;
 final class QuietSituations {
 
     static final List<Incident> ALL = List.of(
+            Incident.of("standby-balance", CLASSIC.times(2), QuietSituations::standbyTasksEvenOutTheLoad),
+            Incident.of("overlapping-transactions", CLASSIC.exactlyOnce(), QuietSituations::transactionsOverlap),
+            Incident.of("trailing-markers", CLASSIC, QuietSituations::consumerCommitsBeforeMarkers),
             Incident.of("quiet-topic", CLASSIC, QuietSituations::consumerWaitsOnQuietTopic),
             Incident.of("foreign-key-join", STREAMS, QuietSituations::joinDropsStaleResponses),
             Incident.of("last-marker", CLASSIC.exactlyOnce(), QuietSituations::inputEndsWithMarker),
@@ -35,6 +43,117 @@ final class QuietSituations {
     private static void staysHealthy(Scene scene, Duration time) {
         scene.watch.expectQuiet(time);
         scene.watch.awaitHealthy();
+    }
+
+    /** Kafka balances active and standby tasks together, so the threads may have unequal numbers of active ones. */
+    private static void standbyTasksEvenOutTheLoad(Scene scene) {
+        String orders = "orders." + scene.name;
+        String clicks = "clicks." + scene.name;
+        for (String topic : List.of(orders, clicks)) {
+            scene.createTopic(topic, 2, Map.of());
+            var feeding = scene.every(Duration.ofSeconds(1), () -> {
+                for (int partition = 0; partition < 2; partition++) {
+                    var unused = scene.stage.producer.send(
+                            new ProducerRecord<>(topic, partition, "key-" + partition, "ordinary"));
+                }
+            });
+        }
+        scene.settings.put("num.stream.threads", 2);
+        scene.settings.put("num.standby.replicas", 1);
+        scene.settings.put("dsl.store.suppliers.class", BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
+        scene.start(builder -> {
+            builder.<String, String>stream(orders).groupByKey().reduce((one, other) -> other);
+            builder.stream(clicks).to(scene.output);
+        });
+        scene.awaitRunning();
+        // Uneven tasks are reported after ten minutes.
+        staysHealthy(scene, Duration.ofMinutes(11));
+    }
+
+    /** The input always has an open transaction, but none stays open for longer than a minute. */
+    private static void transactionsOverlap(Scene scene) throws Exception {
+        scene.start(scene.copying());
+        scene.awaitWorking();
+        try (var one = transactional(scene, "importer-1");
+                var other = transactional(scene, "importer-2")) {
+            one.beginTransaction();
+            other.beginTransaction();
+            for (int minute = 0; minute < 6; minute++) {
+                for (int step = 0; step < 6; step++) {
+                    write(scene, one, 0);
+                    write(scene, other, 0);
+                    scene.watch.expectQuiet(Duration.ofSeconds(10));
+                }
+                for (var producer : List.of(one, other)) {
+                    producer.commitTransaction();
+                    producer.beginTransaction();
+                    write(scene, producer, 0);
+                    Scene.take(Duration.ofMillis(200));
+                }
+            }
+            one.commitTransaction();
+            other.commitTransaction();
+        }
+        staysHealthy(scene, Duration.ofSeconds(40));
+    }
+
+    /** Partition 0 ends with two commit markers, and partition 1 with an aborted transaction. */
+    private static void consumerCommitsBeforeMarkers(Scene scene) throws Exception {
+        scene.settings.put("isolation.level", "read_committed");
+        scene.settings.put("enable.auto.commit", false);
+        AtomicBoolean stops = new AtomicBoolean();
+        scene.atEnd(() -> stops.set(true));
+        CompletableFuture<Void> consuming = CompletableFuture.runAsync(
+                () -> commitLastOffsets(scene, stops), task -> new Thread(task, scene.name).start());
+        scene.burst(10);
+        scene.awaitWorking();
+        try (var one = transactional(scene, "exporter-1");
+                var other = transactional(scene, "exporter-2")) {
+            one.beginTransaction();
+            other.beginTransaction();
+            write(scene, one, 0);
+            write(scene, other, 0);
+            one.commitTransaction();
+            other.commitTransaction();
+            one.beginTransaction();
+            write(scene, one, 1);
+            one.abortTransaction();
+        }
+        staysHealthy(scene, Duration.ofMinutes(2));
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
+
+        stops.set(true);
+        consuming.get();
+        scene.watch.note("the consumer has stopped");
+        scene.watch.expectQuiet(Duration.ofMinutes(3));
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
+    }
+
+    /** Commits the offset after each last record, and not the position, which would be after the markers. */
+    private static void commitLastOffsets(Scene scene, AtomicBoolean stops) {
+        try (KafkaConsumer<String, String> consumer = scene.consumer()) {
+            while (!stops.get()) {
+                Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+                consumer.poll(Duration.ofSeconds(1))
+                        .forEach(record -> offsets.put(
+                                new TopicPartition(record.topic(), record.partition()),
+                                new OffsetAndMetadata(record.offset() + 1)));
+                if (!offsets.isEmpty()) {
+                    consumer.commitSync(offsets);
+                }
+            }
+        }
+    }
+
+    private static KafkaProducer<String, String> transactional(Scene scene, String id) {
+        var producer = scene.stage.producer(Map.of("transactional.id", id, "transaction.timeout.ms", 120_000));
+        producer.initTransactions();
+        return producer;
+    }
+
+    private static void write(Scene scene, KafkaProducer<String, String> producer, int partition) throws Exception {
+        producer.send(new ProducerRecord<>(scene.input, partition, "key-" + partition, "ordinary"))
+                .get();
     }
 
     private static void consumerWaitsOnQuietTopic(Scene scene) {
@@ -68,9 +187,8 @@ final class QuietSituations {
                 var unused = scene.stage.producer.send(new ProducerRecord<>(scene.input, "order", "customer-" + i));
             }
         });
-        scene.watch.await(details -> assertThat(details.path("taskStates"))
-                .anyMatch(task -> task.path("dropped").asLong() > 10));
-        staysHealthy(scene, A_WHILE.plusSeconds(20));
+        staysHealthy(scene, A_WHILE.plusSeconds(50));
+        scene.watch.expectFigure(Quantity.DROPPED_RECORDS, 11, Integer.MAX_VALUE);
         changes.cancel(false);
     }
 
@@ -93,7 +211,7 @@ final class QuietSituations {
             }
         }
         staysHealthy(scene, A_WHILE);
-        scene.watch.await(details -> assertThat(details.path("lag").asLong(-1)).isZero());
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
     }
 
     private static void commitsEvery30Seconds(Scene scene) throws Exception {
@@ -101,8 +219,7 @@ final class QuietSituations {
         scene.feed(20);
         scene.start(scene.copying());
         staysHealthy(scene, A_WHILE.plusSeconds(30));
-        scene.watch.await(details ->
-                assertThat(details.path("recordsInPerSecond").asDouble()).isBetween(12.0, 28.0));
+        scene.watch.expectFigure(Quantity.RECORDS_IN_PER_SECOND, 12, 28);
     }
 
     private static void suppressesRecords(Scene scene) throws Exception {
@@ -136,12 +253,11 @@ final class QuietSituations {
     private static void batchJobHasFinished(Scene scene) throws Exception {
         scene.burst(100);
         scene.start(scene.copying());
-        scene.awaitProgress();
-        scene.watch.await(details -> assertThat(details.path("lag").asLong(-1)).isZero());
+        scene.awaitWorking();
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
         scene.stop();
         scene.watch.expectQuiet(A_WHILE);
-        scene.watch.await(details -> assertThat(details.path("lag").asLong(-1)).isZero());
-        scene.watch.await(
-                details -> assertThat(details.path("stopped").asBoolean()).isTrue());
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
+        scene.watch.expectFigure(Quantity.STOPPED, 1, 1);
     }
 }

@@ -9,13 +9,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,14 +44,20 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.state.Stores;
 import org.awaitility.Awaitility;
 
-/** One application on a {@link Stage}, with its topics and its input. The script of an incident acts on it. */
+/**
+ * One application on a {@link Stage}, with its topics and its input. The script of an incident acts on it. The name of each
+ * of its topics ends with a dot and the application's name, or starts with that name and a hyphen.
+ */
 final class Scene implements AutoCloseable {
 
     static final String USER = "alice";
     static final String PASSWORD = "alice-secret";
 
     /** Only for a step that never succeeds. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    /** Time for which a proxy may restart, or be too busy to answer. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
     final Stage stage;
     final Setup setup;
@@ -68,10 +77,20 @@ final class Scene implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
     private final Path stateDirectory;
+    private final Map<Integer, ClientTap> taps = new ConcurrentHashMap<>();
+    private final Optional<Recorder> recorder;
     private List<Proxy> proxies;
 
-    /** Creates the input and the output topic. */
     Scene(Stage stage, String name, Setup setup) throws IOException {
+        this(stage, name, setup, Incident.SOON);
+    }
+
+    /**
+     * Creates the input and the output topic.
+     *
+     * @param bound promised time from the evidence of a fault to its diagnosis
+     */
+    Scene(Stage stage, String name, Setup setup, Duration bound) throws IOException {
         this.stage = stage;
         this.setup = setup;
         this.name = name;
@@ -80,10 +99,14 @@ final class Scene implements AutoCloseable {
         changelog = name + "-totals-changelog";
         partitions = setup.instances() > 1 ? 4 : 2;
         proxies = stage.proxies(setup.route());
-        watch = new Watch(name, proxies.get(0));
         stateDirectory = Files.createTempDirectory(stage.directory, "state-");
         createTopic(input, partitions, Map.of());
         createTopic(output, partitions, Map.of());
+        recorder = stage.poller().map(any -> new Recorder(name, setup.route() != Route.SECURED));
+        watch = recorder.isPresent()
+                ? new RecordingWatch(
+                        recorder.get(), proxies.get(0), stage.poller().orElseThrow(), bound)
+                : new LiveWatch(name, proxies.get(0), ANSWER_TIMEOUT);
     }
 
     /** Lets the time pass that a step of the story takes, such as the processing of a slow record. */
@@ -98,6 +121,27 @@ final class Scene implements AutoCloseable {
     /** Sends the clients that start from now on through a proxy of their own. */
     void use(Proxy proxy) {
         proxies = List.of(proxy);
+    }
+
+    private Proxy proxyOf(int instance) {
+        return proxies.get(instance % proxies.size());
+    }
+
+    /** Returns the network of an instance. */
+    ClientTap tap(int instance) {
+        Optional<String> user = setup.route() == Route.SECURED ? Optional.of(USER) : Optional.empty();
+        return taps.computeIfAbsent(instance, first -> new ClientTap(proxyOf(instance), instance, user, recorder));
+    }
+
+    /** Notes that a proxy, which may serve instances of this application, has restarted since a time. */
+    void restarted(Proxy proxy, Instant since) {
+        List<Integer> served = taps.keySet().stream()
+                .filter(instance -> proxyOf(instance).equals(proxy))
+                .sorted()
+                .toList();
+        if (!served.isEmpty()) {
+            watch.proxyRestarted(since, served);
+        }
     }
 
     void createTopic(String topic, int count, Map<String, String> config) {
@@ -167,6 +211,7 @@ final class Scene implements AutoCloseable {
         Awaitility.await("a commit of " + name)
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptionsInstanceOf(ExecutionException.class)
                 .until(() -> committed() > offset);
     }
 
@@ -204,14 +249,21 @@ final class Scene implements AutoCloseable {
     void run(Consumer<StreamsBuilder> topology) throws Exception {
         feed(4);
         start(topology);
+        awaitWorking();
+    }
+
+    /** Waits until the instances run and commit, and expects a healthy application. */
+    void awaitWorking() throws InterruptedException, ExecutionException {
         awaitRunning();
         awaitProgress();
+        watch.warmUp();
         watch.awaitHealthy();
     }
 
     void awaitRunning() {
         Awaitility.await(name + " to run")
                 .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
                 .until(() -> instances.stream().allMatch(each -> each.state() == KafkaStreams.State.RUNNING));
     }
 
@@ -224,7 +276,7 @@ final class Scene implements AutoCloseable {
 
     /** Returns one more instance, which has not been started. */
     Instance prepare(Consumer<StreamsBuilder> topology) {
-        Properties all = clientSettings(proxies.get(instances.size() % proxies.size()));
+        Properties all = clientSettings(instances.size());
         all.put("application.id", name);
         all.put("group.protocol", setup.protocol());
         all.put("processing.guarantee", setup.isExactlyOnce() ? "exactly_once_v2" : "at_least_once");
@@ -247,7 +299,8 @@ final class Scene implements AutoCloseable {
                 },
                 all,
                 onFailure,
-                watch);
+                watch,
+                tap(instances.size()));
         instances.add(instance);
         return instance;
     }
@@ -265,14 +318,14 @@ final class Scene implements AutoCloseable {
         return consumer;
     }
 
-    /** Returns the settings with which a client reaches the brokers through the first proxy. */
+    /** Returns the settings with which a client of the first instance reaches the brokers. */
     Properties clientSettings() {
-        return clientSettings(proxies.get(0));
+        return clientSettings(0);
     }
 
-    private Properties clientSettings(Proxy proxy) {
+    Properties clientSettings(int instance) {
         Properties all = new Properties();
-        all.put("bootstrap.servers", proxy.process().bootstrap());
+        all.put("bootstrap.servers", tap(instance).bootstrap());
         if (setup.route() == Route.SECURED) {
             all.putAll(BrokerSasl.plainClient(USER, PASSWORD));
         }
@@ -324,6 +377,7 @@ final class Scene implements AutoCloseable {
         timer.shutdownNow();
         cleanups.forEach(Runnable::run);
         stop();
+        taps.values().forEach(ClientTap::close);
         Cleanup.delete(stateDirectory);
     }
 }

@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -35,6 +36,9 @@ final class Stage implements AutoCloseable {
     /** Has the logs of the proxies, and what they have shown of each application. */
     final Path directory;
 
+    /** Present while the scenes are recorded. */
+    private Optional<TruthPoller> poller = Optional.empty();
+
     private final Map<String, String> proxyEnvironment;
     private final Map<Route, List<Proxy>> routes = new EnumMap<>(Route.class);
     private final List<Proxy> started = new CopyOnWriteArrayList<>();
@@ -55,6 +59,16 @@ final class Stage implements AutoCloseable {
         producer = producer(Map.of());
         // The applications fail on purpose. Each scene reports their exceptions.
         clientLog.setLevel(Level.OFF);
+    }
+
+    /** Records the scenes that are created from now on, instead of checking what the proxies say. */
+    synchronized void startRecording() {
+        poller = Optional.of(new TruthPoller(cluster));
+    }
+
+    /** Returns the source of the brokers' truth, if scenes are recorded. */
+    synchronized Optional<TruthPoller> poller() {
+        return poller;
     }
 
     /** Returns a new producer that connects directly. */
@@ -90,6 +104,7 @@ final class Stage implements AutoCloseable {
 
     @Override
     public void close() {
+        poller().ifPresent(TruthPoller::close);
         producer.close(Duration.ZERO);
         admin.close(Duration.ZERO);
         started.forEach(proxy -> proxy.process().kill9());

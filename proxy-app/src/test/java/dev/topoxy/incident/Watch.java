@@ -1,9 +1,8 @@
 package dev.topoxy.incident;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.topoxy.filters.recording.Mark.Quantity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,25 +12,22 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 
-/** Checks what the API shows of one application, and keeps a journal of it. */
-final class Watch {
+/**
+ * What a script expects Topoxy to say about one application, and a journal of what happened. {@link LiveWatch} checks the
+ * expectations against a running proxy. {@link RecordingWatch} writes them down for replays.
+ */
+abstract class Watch {
 
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-    private static final Set<String> ALARMS = Set.of("critical", "warning");
+    /** Problems end within this time after the application has recovered. */
+    static final Duration END_BOUND = Duration.ofMinutes(2);
 
-    /** Twice the promised time, for a loaded machine. The benchmark reports the real one. */
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
-
-    /** Time for which a proxy may restart, or be too busy to answer. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
+    /** Time within which the effects of a problem appear. */
+    static final Duration EFFECTS = Duration.ofSeconds(70);
 
     private static final int REPETITIONS = 3;
 
@@ -41,24 +37,86 @@ final class Watch {
     private volatile Proxy proxy;
     private volatile JsonNode last = MissingNode.getInstance();
     private volatile Optional<Instant> evidence = Optional.empty();
-    private Optional<Duration> timeToDiagnosis = Optional.empty();
-    private Optional<Duration> timeToEnd = Optional.empty();
 
     Watch(String application, Proxy proxy) {
         this.application = application;
         this.proxy = proxy;
     }
 
+    /** Expects that the application, which has worked for a while, is healthy now. */
+    abstract void awaitHealthy();
+
+    /** Expects the only cause: the leading problem, of which all others are effects. The fault stays in place. */
+    abstract void expect(String kind, String... words);
+
+    /** Like {@link #expect}, and the problem still leads when its effects have appeared. */
+    abstract void expectLasting(String kind, String... words);
+
+    /** Like {@link #expect}, for a fault that passes. */
+    abstract void expectOnce(String kind, String... words);
+
+    /** Expects that the last expected problem and its command name an offset in partition 0 of a topic. */
+    abstract void expectOffset(String topic, long offset);
+
+    /** Expects the end of all problems. The application must have recovered. Another fault may follow. */
+    abstract void expectEnd();
+
+    /** Expects no alarm for some time. */
+    abstract void expectQuiet(Duration time);
+
+    /** Expects that no problem of a kind shows from now on. */
+    abstract void expectNever(String kind);
+
+    /** Expects a number within bounds, both inclusive. */
+    abstract void expectFigure(Quantity quantity, double min, double max);
+
+    /** Lets time pass, in which an alarm is neither expected nor wrong. */
+    abstract void pass(Duration time);
+
+    /** Lets the application work for long enough that a recording has healthy traffic before its fault. */
+    void warmUp() {}
+
+    /** Adds a check for all details that a live proxy shows from now on. */
+    void checkAlways(Consumer<JsonNode> check) {}
+
+    /** Restarts the proxy of some instances. */
+    void proxyRestarted(Instant stopped, List<Integer> instances) {
+        note("the proxy of the instances " + instances + " has restarted");
+    }
+
+    /** Returns the time from the first evidence until the proxy showed the right problem, if that was measured. */
+    Optional<Duration> timeToDiagnosis() {
+        return Optional.empty();
+    }
+
+    /** Returns the time from the recovery until the proxy showed a healthy application, if that was measured. */
+    Optional<Duration> timeToEnd() {
+        return Optional.empty();
+    }
+
+    /** Ends a script that has succeeded. */
+    void finish() throws Exception {}
+
     void lookAt(Proxy other) {
         proxy = other;
     }
 
-    /** Notes that the evidence of the incident crosses the wire now, or later. Only the first call counts. */
+    /** Notes that the evidence of the fault crosses the wire now, or later. Only the first call counts. */
     void evidence() {
         if (evidence.isEmpty()) {
             evidence = Optional.of(Instant.now());
             note("evidence");
         }
+    }
+
+    Optional<Instant> evidenceTime() {
+        return evidence;
+    }
+
+    /** Prepares for the next fault. */
+    void forgetEvidence() {
+        evidence = Optional.empty();
+        repetitions.clear();
     }
 
     /** Notes one round of a loop. The third round of the same instance is the evidence. */
@@ -77,15 +135,20 @@ final class Watch {
         note("the application failed: " + cause);
     }
 
+    /** Notes a step of the story. */
     void note(String event) {
-        journal.add(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + event);
+        log(event);
     }
 
-    /** Returns the details of the application. */
+    private void log(String line) {
+        journal.add(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+    }
+
+    /** Returns the details of the application, or a missing node if the proxy does not answer. */
     JsonNode look() {
         JsonNode details = proxy.details(application);
         if (!outline(details).equals(outline(last))) {
-            note(outline(details)
+            log(outline(details)
                     + details.path("problems")
                             .valueStream()
                             .map(problem -> "\n    " + sentences(problem) + " "
@@ -101,95 +164,8 @@ final class Watch {
                 + details.path("problems").findValuesAsText("kind");
     }
 
-    private static String sentences(JsonNode problem) {
+    static String sentences(JsonNode problem) {
         return problem.path("title").asText() + ". " + problem.path("text").asText();
-    }
-
-    private static ConditionFactory polling(Duration timeout) {
-        return Awaitility.await()
-                .atMost(timeout)
-                .pollDelay(Duration.ZERO)
-                .pollInterval(POLL_INTERVAL)
-                .pollInSameThread();
-    }
-
-    /** Waits until the details pass a check. */
-    void await(Consumer<JsonNode> check) {
-        polling(Scene.PATIENCE).untilAsserted(() -> check.accept(look()));
-    }
-
-    /** Returns the details as soon as the proxy answers. Its silence must not count as the absence of a problem. */
-    private JsonNode answer() {
-        return polling(ANSWER_TIMEOUT)
-                .alias("an answer of the proxy")
-                .until(this::look, details -> !details.isMissingNode());
-    }
-
-    /** Checks the details again and again for some time. Fails if the proxy stops answering. */
-    void during(Duration time, Consumer<JsonNode> check) {
-        Instant end = Instant.now().plus(time);
-        polling(time.plus(Scene.PATIENCE)).until(() -> {
-            check.accept(answer());
-            return Instant.now().isAfter(end);
-        });
-    }
-
-    void awaitHealthy() {
-        await(Watch::assertHealthy);
-    }
-
-    /** Waits for the only cause: the leading problem, of which all others are effects. Returns it. */
-    JsonNode expect(String kind, String... names) {
-        await(details -> assertLeading(details, kind, names));
-        timeToDiagnosis = timeToDiagnosis.or(
-                () -> Optional.of(Duration.between(evidence.orElseGet(Instant::now), Instant.now())));
-        return last.at("/problems/0");
-    }
-
-    /** Like {@link #expect}, and the problem still leads when its effects have appeared. */
-    void expectLasting(String kind, String... names) {
-        expect(kind, names);
-        during(Duration.ofSeconds(70), details -> assertLeading(details, kind, names));
-    }
-
-    private static void assertLeading(JsonNode details, String kind, String... names) {
-        assertThat(details.at("/problems/0/kind").asText())
-                .as("leading problem")
-                .isEqualTo(kind);
-        assertThat(sentences(details.at("/problems/0"))).contains(names);
-        assertThat(details.path("status").asText()).isIn(ALARMS);
-        assertThat(details.path("problems"))
-                .as("problems of other kinds")
-                .allMatch(problem -> problem.path("effect").asBoolean()
-                        || problem.path("kind").asText().equals(kind));
-    }
-
-    /** Waits for the end of all problems. The application must have recovered. */
-    void expectEnd() {
-        note("recovered");
-        Instant recovery = Instant.now();
-        polling(END_TIMEOUT).untilAsserted(() -> assertHealthy(look()));
-        timeToEnd = Optional.of(Duration.between(recovery, Instant.now()));
-    }
-
-    private static void assertHealthy(JsonNode details) {
-        assertThat(details.path("status").asText()).as("status").isEqualTo("healthy");
-    }
-
-    void expectQuiet(Duration time) {
-        during(time, details -> assertThat(isAlarm(details)).as("an alarm").isFalse());
-    }
-
-    static boolean isAlarm(JsonNode details) {
-        return ALARMS.contains(details.path("status").asText());
-    }
-
-    Optional<Duration> timeToDiagnosis() {
-        return timeToDiagnosis;
-    }
-
-    Optional<Duration> timeToEnd() {
-        return timeToEnd;
     }
 
     String journal() {

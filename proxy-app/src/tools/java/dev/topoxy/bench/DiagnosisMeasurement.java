@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 
 /**
  * Measures the time from the evidence of each incident to its diagnosis, and from the recovery to the end of the problem.
@@ -15,7 +16,7 @@ import java.util.concurrent.ExecutionException;
  */
 final class DiagnosisMeasurement {
 
-    private static final Duration END_BOUND = Duration.ofSeconds(30);
+    private static final Duration END_BOUND = Duration.ofMinutes(2);
 
     private DiagnosisMeasurement() {}
 
@@ -44,7 +45,8 @@ final class DiagnosisMeasurement {
 
     private static List<Outcome> play() {
         try {
-            return IncidentSuite.play(Workspace.target("bench-incidents"));
+            return IncidentSuite.play(
+                    Pattern.compile(System.getProperty("topoxy.incidents", "")), Workspace.target("bench-incidents"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

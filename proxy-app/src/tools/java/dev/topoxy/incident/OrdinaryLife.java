@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 
 /** Runs healthy applications through all that happens on an ordinary day, and collects the alarms that Topoxy raises. */
 final class OrdinaryLife implements AutoCloseable {
@@ -32,6 +33,14 @@ final class OrdinaryLife implements AutoCloseable {
     private static final String USAGE = "usage: proxy-app/ordinary-life [--minutes N]";
     private static final ClusterSpec CLUSTER =
             ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2);
+
+    /** The start of the names of all applications. */
+    static final String PREFIX = "ordinary-";
+
+    private static final Duration PAUSE = Duration.ofSeconds(60);
+
+    /** Time after each event. */
+    private static final Duration CALM = Duration.ofSeconds(45);
 
     private interface Action {
         void run() throws Exception;
@@ -52,8 +61,8 @@ final class OrdinaryLife implements AutoCloseable {
     private int round;
 
     /** Starts the cluster. Logs and what the API shows go to the directory. */
-    OrdinaryLife(Path directory) throws IOException {
-        clock = FakeClock.create(directory);
+    private OrdinaryLife(Path directory, Optional<FakeClock> clock) {
+        this.clock = clock;
         stage = new Stage(CLUSTER, clock.map(FakeClock::environment).orElse(Map.of()), directory);
     }
 
@@ -63,27 +72,37 @@ final class OrdinaryLife implements AutoCloseable {
             System.exit(2);
         }
         List<String> alarms;
-        try (OrdinaryLife life = new OrdinaryLife(Workspace.target("ordinary-life"))) {
-            alarms = life.live(
-                    Duration.ofMinutes(args.length == 0 ? 30 : Long.parseLong(args[1])),
-                    Duration.ofSeconds(60),
-                    Duration.ofSeconds(45));
+        Path directory = Workspace.target("ordinary-life");
+        try (OrdinaryLife life = new OrdinaryLife(directory, FakeClock.create(directory))) {
+            alarms = life.live(Duration.ofMinutes(args.length == 0 ? 30 : Long.parseLong(args[1])));
         }
         print(alarms.isEmpty() ? "PASSED: no alarm" : "FAILED:\n" + String.join("\n", alarms));
         System.exit(alarms.isEmpty() ? 0 : 1);
     }
 
-    /**
-     * Lets each event happen at least once, and returns the alarms. In the end, all applications must be healthy.
-     *
-     * @param pause time for which the proxy is suspended
-     * @param calm time after each event
-     */
-    List<String> live(Duration time, Duration pause, Duration calm) throws Exception {
+    /** Records each event once, except for those that only concern the proxy. Replays can add those. */
+    static void record(Path directory) throws Exception {
+        try (OrdinaryLife life = new OrdinaryLife(directory, Optional.empty())) {
+            life.stage.startRecording();
+            life.startApplications();
+            life.play(life.recordedEvents(), Duration.ZERO);
+        }
+    }
+
+    /** Lets each event happen at least once, and returns the alarms. */
+    private List<String> live(Duration time) throws Exception {
         startApplications();
-        List<Event> events = List.of(
+        scenes.forEach(this::lookForAlarms);
+        List<Event> events = new ArrayList<>(List.of(
                 new Event("the clock of the proxy jumps", this::jumpClock),
-                new Event("the proxy is paused", () -> pauseProxy(pause)),
+                new Event("the proxy is paused", this::pauseProxy)));
+        events.addAll(recordedEvents());
+        play(events, time);
+        return alarms.values().stream().sorted().toList();
+    }
+
+    private List<Event> recordedEvents() {
+        return List.of(
                 new Event("leaders move", this::moveLeaders),
                 new Event("a broker restarts", () -> stage.cluster.restart(stage.cluster.broker(round % 3))),
                 new Event("rolling restarts", this::restartInstances),
@@ -94,13 +113,14 @@ final class OrdinaryLife implements AutoCloseable {
                         () -> fleets.forEach(scene -> spare(scene).stop())),
                 new Event(
                         "the proxy restarts",
-                        () -> stage.proxies(Route.PROXY).get(0).process().restart()),
+                        () -> restart(stage.proxies(Route.PROXY).get(0))),
                 new Event(
                         "a sidecar restarts",
-                        () -> stage.proxies(Route.SIDECARS)
-                                .get(round % 2)
-                                .process()
-                                .restart()));
+                        () -> restart(stage.proxies(Route.SIDECARS).get(round % 2))));
+    }
+
+    /** Repeats the events for some time. In the end, all applications must be healthy. */
+    private void play(List<Event> events, Duration time) throws Exception {
         Instant end = Instant.now().plus(time);
         for (int step = 0; step < events.size() || Instant.now().isBefore(end); step++) {
             round = step / events.size();
@@ -108,13 +128,13 @@ final class OrdinaryLife implements AutoCloseable {
             print(event.name());
             scenes.forEach(scene -> scene.watch.note(event.name()));
             event.action().run();
-            Scene.take(calm);
+            Scene.take(CALM);
         }
         for (Scene scene : scenes) {
             scene.awaitProgress();
             scene.watch.awaitHealthy();
+            scene.watch.finish();
         }
-        return alarms.values().stream().sorted().toList();
     }
 
     private void startApplications() throws IOException {
@@ -146,26 +166,32 @@ final class OrdinaryLife implements AutoCloseable {
             }
         });
         scenes.forEach(Scene::awaitRunning);
+        Scene.take(CALM);
         scenes.forEach(scene -> scene.watch.awaitHealthy());
         var unused = bursty.every(Duration.ofSeconds(100), () -> bursty.burst(2_000));
     }
 
     private Scene scene(String name, Setup setup) throws IOException {
-        Scene scene = new Scene(stage, name, setup);
+        Scene scene = new Scene(stage, PREFIX + name, setup);
         scene.onFailure = OnFailure.RESTART;
         scenes.add(scene);
+        return scene;
+    }
+
+    private void lookForAlarms(Scene scene) {
         scene.keepRunning(() -> {
-            stage.proxies(setup.route()).stream().skip(1).forEach(proxy -> collectAlarms(name, proxy.details(name)));
-            collectAlarms(name, scene.watch.look());
+            stage.proxies(scene.setup.route()).stream()
+                    .skip(1)
+                    .forEach(proxy -> collectAlarms(scene.name, proxy.details(scene.name)));
+            collectAlarms(scene.name, scene.watch.look());
             Scene.take(Duration.ofSeconds(3));
         });
-        return scene;
     }
 
     private void collectAlarms(String application, JsonNode details) {
         JsonNode problem = details.at("/problems/0");
         String alarm = application + ": " + problem;
-        if (Watch.isAlarm(details)
+        if (LiveWatch.isAlarm(details)
                 && alarms.putIfAbsent(application + problem.path("kind") + problem.path("since"), alarm) == null) {
             print("ALARM " + alarm);
         }
@@ -179,17 +205,24 @@ final class OrdinaryLife implements AutoCloseable {
         Duration offset = Duration.ofHours(round % 2 == 0 ? 2 : -1);
         clock.get().setOffset(offset);
         Instant earliest = Instant.now().plus(offset).minusSeconds(1);
-        scenes.get(0)
-                .watch
-                .await(details -> assertThat(Instant.parse(details.path("time").asText(Instant.EPOCH.toString())))
+        Awaitility.await()
+                .atMost(Scene.PATIENCE)
+                .untilAsserted(() -> assertThat(Instant.parse(
+                                scenes.get(0).watch.look().path("time").asText(Instant.EPOCH.toString())))
                         .isBetween(earliest, earliest.plus(Scene.PATIENCE)));
     }
 
-    private void pauseProxy(Duration time) {
+    private void pauseProxy() {
         ChildJvm proxy = stage.proxies(Route.PROXY).get(0).process().jvm();
         proxy.suspend();
-        Scene.take(time);
+        Scene.take(PAUSE);
         proxy.resume();
+    }
+
+    private void restart(Proxy proxy) {
+        Instant stopped = Instant.now();
+        proxy.process().restart();
+        scenes.forEach(scene -> scene.restarted(proxy, stopped));
     }
 
     private void moveLeaders() throws Exception {

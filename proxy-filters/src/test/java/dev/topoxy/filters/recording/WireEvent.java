@@ -6,6 +6,7 @@ import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
@@ -69,6 +70,13 @@ public sealed interface WireEvent {
             return RequestHeader.parse(bytes());
         }
 
+        /** Returns a copy with the same header and another body. */
+        public Request withBody(ApiMessage body) {
+            ByteBuffer buffer = bytes();
+            RequestHeader.parse(buffer);
+            return new Request(at, connection, api, version, join(buffer.flip(), body, version));
+        }
+
         @Override
         public ApiMessage body() {
             ByteBuffer buffer = bytes();
@@ -91,6 +99,13 @@ public sealed interface WireEvent {
             return bytes.getInt(0);
         }
 
+        /** Returns a copy with the same header and another body. */
+        public Response withBody(ApiMessage body) {
+            ByteBuffer buffer = bytes();
+            new ResponseHeaderData().read(new ByteBufferAccessor(buffer), api.responseHeaderVersion(version));
+            return new Response(at, connection, api, version, join(buffer.flip(), body, version));
+        }
+
         @Override
         public ApiMessage body() {
             ByteBufferAccessor buffer = new ByteBufferAccessor(bytes());
@@ -99,5 +114,13 @@ public sealed interface WireEvent {
             body.read(buffer, version);
             return body;
         }
+    }
+
+    private static ByteBuffer join(ByteBuffer header, ApiMessage body, short version) {
+        ByteBuffer encoded = MessageUtil.toByteBufferAccessor(body, version).buffer();
+        return ByteBuffer.allocate(header.remaining() + encoded.remaining())
+                .put(header)
+                .put(encoded)
+                .flip();
     }
 }
