@@ -1,0 +1,147 @@
+package dev.topoxy.filters.replay;
+
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.recording.Mark.Fault;
+import dev.topoxy.filters.replay.Plan.Disturbance;
+import dev.topoxy.filters.replay.ReplayedProxy.SeenError;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * What a proxy cannot know yet, or no longer, because of the plan. These rules are the only difference between the
+ * expectations of a seeded replay and the marks of its recording. Times are in milliseconds.
+ */
+final class Allowance {
+
+    /** From a fact at one proxy to its summary at another: the interval of summaries, and the wait of a fetch. */
+    private static final long SUMMARY_DELAY = 15_000;
+
+    /** From the end of a pause, or from a start, to verdicts about what the proxy has heard. */
+    private static final long SETTLING = 70_000;
+
+    /** From the first heartbeat to an application in the list. */
+    private static final long LISTING = 20_000;
+
+    /** From the end of a disturbance to a healthy status, which takes commits. */
+    private static final long CALMING = 120_000;
+
+    private final Tape tape;
+    private final Plan plan;
+    private final List<ReplayedProxy> runs;
+
+    /**
+     * Creates the allowance of a replay.
+     *
+     * @param runs all runs of proxies, as they are added
+     */
+    Allowance(Tape tape, Plan plan, List<ReplayedProxy> runs) {
+        this.tape = tape;
+        this.plan = plan;
+        this.runs = runs;
+    }
+
+    long summaryDelay() {
+        return plan.isFleet() ? SUMMARY_DELAY : 0;
+    }
+
+    /**
+     * Returns the disturbances so far that may keep facts from a proxy: its own, and those of proxies with clients. The
+     * marks already allow for a recorded restart of another proxy.
+     */
+    private Stream<Disturbance> disturbances(Shown shown) {
+        return plan.disturbances().stream()
+                .filter(each -> each.at() <= shown.at())
+                .filter(each -> each.proxy() == shown.proxy().number() || (hasClients(each) && !each.recorded()));
+    }
+
+    private boolean hasClients(Disturbance disturbance) {
+        return plan.proxies().get(disturbance.proxy()) != Mode.VIEWER;
+    }
+
+    /**
+     * Returns the time from which a fault must be named. After a disturbance, its evidence must build up again. A proxy
+     * that starts just after a round of a loop waits three periods for three rounds, where the first one waited two.
+     */
+    long deadline(Fault fault, Shown shown) {
+        long again = Math.max(SETTLING, (fault.at() - fault.began()) * 3 / 2 + fault.bound());
+        long deadline = disturbances(shown)
+                .filter(each -> each.until() + SETTLING > fault.began())
+                .mapToLong(each -> each.until() + (hasClients(each) ? again : SETTLING))
+                .reduce(fault.at() + fault.bound(), Math::max);
+        return deadline + summaryDelay();
+    }
+
+    /**
+     * Returns whether the evidence of a fault has ended with the proxies that saw it. That is the case for an event, for an
+     * application that has sent nothing since, and for errors that no running proxy has seen for the fault's bound.
+     */
+    boolean isEvidenceLost(Fault fault, Shown shown) {
+        OptionalLong restarted = disturbances(shown)
+                .filter(each -> each.type() != Disturbance.Type.PAUSE && each.until() >= fault.began())
+                .filter(each -> hasClients(each) || !fault.lasts())
+                .mapToLong(Disturbance::until)
+                .max();
+        if (restarted.isEmpty()) {
+            return false;
+        }
+        long latest = shown.at() - fault.bound() - summaryDelay();
+        Set<Errors> evidence = errors(runs.stream(), fault.began(), fault.at() + fault.bound());
+        Set<Errors> known = errors(runs.stream().filter(run -> run.runsAt(shown.at())), fault.began(), latest);
+        return !fault.lasts()
+                || (evidence.isEmpty()
+                        ? tape.lastResponse(ReplayedProxy.GROUP_APIS, latest) < restarted.getAsLong()
+                        : Collections.disjoint(evidence, known));
+    }
+
+    private static Set<Errors> errors(Stream<ReplayedProxy> proxies, long from, long until) {
+        return proxies.flatMap(proxy -> proxy.errors().stream())
+                .filter(seen -> from <= seen.at() && seen.at() <= until)
+                .map(SeenError::error)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns how much later than two minutes after a recovery its alarms may end. A paused proxy learns of it late. */
+    long endDelay(long recovery, Shown shown) {
+        return summaryDelay()
+                + disturbances(shown)
+                        .filter(each -> each.type() == Disturbance.Type.PAUSE && each.until() > recovery)
+                        .mapToLong(each -> each.until() - each.at())
+                        .sum();
+    }
+
+    /** Returns whether a proxy may not know yet that all is well. */
+    boolean isCalming(Shown shown) {
+        return disturbances(shown).anyMatch(each -> shown.at() < each.until() + CALMING);
+    }
+
+    /** Returns whether any proxy has been away so recently that partitions may still change hands. */
+    boolean isSettling(long at) {
+        return plan.disturbances().stream().anyMatch(each -> each.at() <= at && at < each.until() + SETTLING);
+    }
+
+    /** Returns whether a proxy has been told of the application: by its own clients, or, unless it is a sidecar, by another proxy. */
+    boolean hasHeardOfApplication(Shown shown) {
+        long by = shown.at() - LISTING - summaryDelay();
+        ReplayedProxy proxy = shown.proxy();
+        return proxy.hadHeardGroupBy(by)
+                || (proxy.mode() != Mode.SIDECAR
+                        && proxy.startedAt() <= by
+                        && disturbances(shown)
+                                .noneMatch(each -> each.type() == Disturbance.Type.PAUSE && each.until() > by)
+                        && runs.stream().anyMatch(other -> other.runsAt(shown.at()) && other.hadHeardGroupBy(by)));
+    }
+
+    /** Returns whether a proxy may answer "unknown" with a reason, because the plan has taken its right to query. */
+    boolean excusesUnknown(Shown shown) {
+        return lacksRights() && shown.whyUnknown().isPresent();
+    }
+
+    boolean lacksRights() {
+        return plan.rights() != Plan.Rights.ALL && tape.recording().mayQuery();
+    }
+}

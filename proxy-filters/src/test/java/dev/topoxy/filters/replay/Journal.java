@@ -1,0 +1,65 @@
+package dev.topoxy.filters.replay;
+
+import dev.topoxy.filters.recording.Mark;
+import dev.topoxy.filters.recording.Recording;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** The story of a replay: marks, disturbances, and each change in what a proxy shows. */
+final class Journal {
+
+    private record Line(long at, String text) {}
+
+    private final Plan plan;
+    private final List<Line> lines = new ArrayList<>();
+    private final Map<ReplayedProxy, String> outlines = new HashMap<>();
+    private final Map<ReplayedProxy, Set<TopicPartition>> exports = new HashMap<>();
+
+    Journal(Recording recording, Plan plan) {
+        this.plan = plan;
+        recording.marks().forEach(mark -> add(mark.at(), "# " + (mark instanceof Mark.Note note ? note.text() : mark)));
+    }
+
+    void add(long at, String text) {
+        lines.add(new Line(at, text));
+    }
+
+    void add(Shown shown) {
+        String name = plan.nameOf(shown.proxy().number());
+        String outline =
+                shown.outline() + shown.whyUnknown().map(why -> ": " + why).orElse("");
+        if (!outline.equals(outlines.put(shown.proxy(), outline))) {
+            add(
+                    shown.at(),
+                    name + " shows " + outline
+                            + shown.problems().stream()
+                                    .map(problem -> "\n            " + Shown.sentences(problem))
+                                    .collect(Collectors.joining()));
+        }
+        if (!shown.exported().equals(exports.getOrDefault(shown.proxy(), Set.of()))) {
+            exports.put(shown.proxy(), shown.exported());
+            add(
+                    shown.at(),
+                    name + " exports "
+                            + shown.exported().stream()
+                                    .map(String::valueOf)
+                                    .sorted()
+                                    .toList());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return lines.stream()
+                .sorted(Comparator.comparingLong(Line::at))
+                .map(line -> String.format(Locale.ROOT, "%7.1f s  %s", line.at / 1000.0, line.text))
+                .collect(Collectors.joining("\n", plan + "\n", "\n"));
+    }
+}

@@ -1,0 +1,129 @@
+package dev.topoxy.filters.replay;
+
+import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
+import dev.topoxy.filters.description.store.kafka.Interest;
+import dev.topoxy.filters.recording.Recording;
+import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The topic through which proxies share their summaries, with the delays and outages of the real one. */
+final class MemoryFleet {
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final int POLLS_PER_CONFIRMATION = 5;
+    private static final int MIN_INSYNC_REPLICAS = 2;
+
+    private record Message(String groupId, byte[] bytes, Member sender) {}
+
+    private final Recording recording;
+    private final SplittableRandom random;
+    private final LongSupplier time;
+    private final int brokersForWriting;
+    private final List<Member> members = new ArrayList<>();
+
+    MemoryFleet(Recording recording, SplittableRandom random, LongSupplier time) {
+        this.recording = recording;
+        this.random = random;
+        this.time = time;
+        brokersForWriting = brokersForWriting(recording);
+    }
+
+    /** Returns how many brokers must run so that proxies can write. One is enough for reading. */
+    static int brokersForWriting(Recording recording) {
+        return Math.min(
+                MIN_INSYNC_REPLICAS,
+                recording.truths().stream()
+                        .mapToInt(truth -> truth.brokers().size())
+                        .max()
+                        .orElseThrow());
+    }
+
+    private int runningBrokers() {
+        return recording.truthAt(time.getAsLong()).brokers().size();
+    }
+
+    /** Returns the way of one process to the topic. It ends with the process. */
+    FleetTransport.Connector connectorOf(VirtualProcess process) {
+        return (forSidecars, interval, receiver) -> {
+            // Only a reader that starts with an interest in all groups gets each message at once.
+            Duration fetchWait = receiver.interest().isAll() ? Duration.ZERO : FleetTopic.fetchWait(interval);
+            Member member = new Member(process, receiver, fetchWait);
+            members.add(member);
+            process.schedule(POLL.plusMillis(random.nextInt(1_000)), member::poll);
+            return Optional.of(member);
+        };
+    }
+
+    private final class Member implements FleetTransport {
+
+        private final VirtualProcess process;
+        private final Receiver receiver;
+        private final Duration fetchWait;
+        private final Queue<Message> unread = new ArrayDeque<>();
+
+        /** Null until the reader has started. */
+        private @Nullable Interest interest;
+
+        private int polls;
+
+        Member(VirtualProcess process, Receiver receiver, Duration fetchWait) {
+            this.process = process;
+            this.receiver = receiver;
+            this.fetchWait = fetchWait;
+        }
+
+        private void poll() {
+            if (runningBrokers() > 0) {
+                Interest next = receiver.interest();
+                polls++;
+                if (!next.equals(interest) || polls % POLLS_PER_CONFIRMATION == 0) {
+                    interest = next;
+                    receiver.receiving(next);
+                }
+            }
+            process.schedule(POLL, this::poll);
+        }
+
+        @Override
+        public boolean send(String groupId, byte[] message) {
+            // The producer accepts a message before it knows that the brokers reject it.
+            if (interest != null && runningBrokers() >= brokersForWriting) {
+                members.forEach(member -> member.offer(new Message(groupId, message, this)));
+            }
+            return interest != null;
+        }
+
+        private void offer(Message message) {
+            if (interest != null && interest.includes(message.groupId)) {
+                unread.add(message);
+                process.schedule(Duration.ofMillis(random.nextLong(5, Math.max(50, fetchWait.toMillis()))), this::read);
+            }
+        }
+
+        private void read() {
+            Message message = unread.remove();
+            if (message.sender == this && !fetchWait.isZero()) {
+                receiver.skippedOwn();
+            } else {
+                receiver.receive(message.groupId, message.bytes);
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {
+            members.remove(this);
+        }
+    }
+}

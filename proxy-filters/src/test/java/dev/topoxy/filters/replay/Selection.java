@@ -1,0 +1,34 @@
+package dev.topoxy.filters.replay;
+
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.DynamicTest;
+
+/** The replays that {@code -Dtopoxy.replay} selects: one seed, or the recordings whose names contain a pattern. */
+final class Selection {
+
+    private static final String SELECTED = System.getProperty("topoxy.replay", "");
+
+    private Selection() {}
+
+    static OptionalLong seed() {
+        return SELECTED.matches("\\d+") ? OptionalLong.of(Long.parseLong(SELECTED)) : OptionalLong.empty();
+    }
+
+    static boolean includes(String recording) {
+        return Pattern.compile(SELECTED).matcher(recording).find();
+    }
+
+    /** Returns the test of a replay. A selected one prints its journal. */
+    static DynamicTest test(String title, String recording, Function<Tape, Plan> planner) {
+        return DynamicTest.dynamicTest(title, () -> {
+            Tape tape = Tape.named(recording);
+            Replay replay = Replay.play(tape, planner.apply(tape));
+            if (!SELECTED.isEmpty()) {
+                System.out.println(replay.journal());
+            }
+            replay.assertRight();
+        });
+    }
+}

@@ -1,0 +1,104 @@
+package dev.topoxy.filters.replay;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.cluster.Applications.Status;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.diagnosis.Problem.Severity;
+import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.recording.Mark.Quantity;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What a proxy shows of the application at one moment.
+ *
+ * @param status empty if it does not list the application
+ * @param whyUnknown the reason that it gives for an unknown status
+ * @param exported the partitions that it counts in its metrics
+ */
+record Shown(
+        long at,
+        ReplayedProxy proxy,
+        Optional<Status> status,
+        List<Problem> problems,
+        Optional<String> whyUnknown,
+        Set<TopicPartition> exported) {
+
+    static Shown by(ReplayedProxy proxy, String name, long at) {
+        Applications applications = proxy.applications();
+        Optional<Status> status = applications.list().stream()
+                .filter(entry -> entry.name().equals(name))
+                .map(Applications.Entry::status)
+                .findFirst();
+        return new Shown(
+                at,
+                proxy,
+                status,
+                applications.problems(name),
+                status.filter(Status.UNKNOWN::equals)
+                        .flatMap(unknown -> applications.find(name))
+                        .flatMap(Shown::whyUnknown),
+                applications.offsetsHere(name).partitions().stream()
+                        .map(PartitionOffsets::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    private static Optional<String> whyUnknown(Application application) {
+        return application.offsets().whyUnknown();
+    }
+
+    /** Returns a number that a proxy shows now, or empty if it does not know it. */
+    static OptionalDouble figure(ReplayedProxy proxy, String name, Quantity quantity) {
+        Applications applications = proxy.applications();
+        return applications
+                .find(name)
+                .map(application -> switch (quantity) {
+                    case LAG -> application.lag().stream().asDoubleStream().findFirst();
+                    case RECORDS_IN_PER_SECOND -> application.recordsPerSecond(Direction.CONSUMED);
+                    case DROPPED_RECORDS ->
+                        application.metrics().tasks().stream()
+                                .flatMapToLong(task -> task.dropped().stream())
+                                .asDoubleStream()
+                                .max();
+                    case TASKS -> OptionalDouble.of(application.activeTasks().size());
+                    case RUNNING_TASKS ->
+                        OptionalDouble.of(application.activeTasks().size()
+                                - application.waitingTasks().size());
+                    case STOPPED -> OptionalDouble.of(applications.isStopped(application) ? 1 : 0);
+                })
+                .orElse(OptionalDouble.empty());
+    }
+
+    boolean is(Status expected) {
+        return status.equals(Optional.of(expected));
+    }
+
+    /** Returns the problems that page somebody, the leading one first. */
+    List<Problem> alarms() {
+        return problems.stream()
+                .filter(problem -> problem.kind().severity() == Severity.CRITICAL
+                        || problem.kind().severity() == Severity.WARNING)
+                .toList();
+    }
+
+    /** Returns the status with the kinds of the problems. */
+    String outline() {
+        return status.map(Plan::word).orElse("no application")
+                + (problems.isEmpty()
+                        ? ""
+                        : " "
+                                + problems.stream()
+                                        .map(problem -> Plan.word(problem.kind()))
+                                        .toList());
+    }
+
+    static String sentences(Problem problem) {
+        return problem.title() + ". " + problem.text();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.topoxy.filters.replay;
+
+import dev.topoxy.filters.recording.Recording;
+import dev.topoxy.filters.recording.RecordingFiles;
+import dev.topoxy.filters.recording.WireEvent;
+import dev.topoxy.filters.recording.WireEvent.Opened;
+import dev.topoxy.filters.recording.WireEvent.Request;
+import dev.topoxy.filters.recording.WireEvent.Response;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** A recording whose requests have been paired with their responses. */
+final class Tape {
+
+    /** Recordings are large, so tests play all replays of one before they read the next. */
+    private static @Nullable Tape latest;
+
+    private final Recording recording;
+    private final Map<WireEvent, RoundTrip> tripOfFrame = new IdentityHashMap<>();
+    private final Map<Integer, List<RoundTrip>> tripsOfConnection = new HashMap<>();
+    private final Map<ApiKeys, NavigableSet<Long>> responseTimes = new EnumMap<>(ApiKeys.class);
+    private final Set<Integer> instances = new TreeSet<>();
+
+    Tape(Recording recording) {
+        this.recording = recording;
+        record Key(int connection, int correlationId) {}
+        Map<Key, Response> responses = new HashMap<>();
+        for (WireEvent event : recording.events()) {
+            if (event instanceof Response response) {
+                responses.put(new Key(response.connection(), response.correlationId()), response);
+                responseTimes
+                        .computeIfAbsent(response.api(), api -> new TreeSet<>())
+                        .add(response.at());
+            }
+        }
+        for (WireEvent event : recording.events()) {
+            if (event instanceof Opened opened) {
+                instances.add(opened.instance());
+            } else if (event instanceof Request request) {
+                add(new RoundTrip(request, responses.get(new Key(request.connection(), request.correlationId()))));
+            }
+        }
+    }
+
+    private void add(RoundTrip trip) {
+        tripOfFrame.put(trip.request(), trip);
+        trip.response().ifPresent(response -> tripOfFrame.put(response, trip));
+        tripsOfConnection
+                .computeIfAbsent(trip.request().connection(), first -> new ArrayList<>())
+                .add(trip);
+    }
+
+    static synchronized Tape named(String name) {
+        if (latest == null || !latest.recording.name().equals(name)) {
+            latest = new Tape(RecordingFiles.PROJECT.read(name));
+        }
+        return latest;
+    }
+
+    Recording recording() {
+        return recording;
+    }
+
+    /** Returns the numbers of the application's processes. */
+    List<Integer> instances() {
+        return List.copyOf(instances);
+    }
+
+    RoundTrip tripOf(WireEvent.Frame frame) {
+        return Objects.requireNonNull(tripOfFrame.get(frame), "A response without a request");
+    }
+
+    List<RoundTrip> tripsOn(int connection) {
+        return tripsOfConnection.getOrDefault(connection, List.of());
+    }
+
+    /** Returns the time of the last response of some APIs up to a time, or 0. */
+    long lastResponse(Set<ApiKeys> apis, long time) {
+        long last = 0;
+        for (ApiKeys api : apis) {
+            Long at = responseTimes
+                    .getOrDefault(api, Collections.emptyNavigableSet())
+                    .floor(time);
+            last = at == null ? last : Math.max(last, at);
+        }
+        return last;
+    }
+}

@@ -1,0 +1,29 @@
+package dev.topoxy.filters.replay;
+
+/**
+ * Something wrong that a replay has shown.
+ *
+ * @param detail who showed what, and what was expected
+ */
+record Violation(long at, Type type, String detail) {
+
+    enum Type {
+        FALSE_ALARM,
+        WRONG_CAUSE,
+        NOT_NAMED,
+        WRONG_WORDS,
+        NAMED_TWICE,
+        WRONG_HEALTHY,
+        NOT_HEALTHY,
+        NO_ANSWER,
+        WRONG_FIGURE,
+        NOT_EXPORTED_ONCE,
+        /** The model has logged an exception. */
+        EXCEPTION
+    }
+
+    @Override
+    public String toString() {
+        return type + " at " + Plan.seconds(at) + ": " + detail;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Plays recordings to real models in virtual time, and checks what they show. Start with {@link
+ * dev.topoxy.filters.replay.Replay}; {@link dev.topoxy.filters.replay.Oracle} has the rules.
+ */
+@NullMarked
+package dev.topoxy.filters.replay;
+
+import org.jspecify.annotations.NullMarked;
