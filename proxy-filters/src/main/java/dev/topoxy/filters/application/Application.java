@@ -100,13 +100,14 @@ public record Application(
                         .filter(rejection -> refused.reason().orElse("").contains(rejection.cause())));
     }
 
-    /** Returns whether a member sends heartbeats. One that has ended without leaving stays until its session is over. */
+    /** Returns whether a member runs or joins. */
     public boolean hasLiveMembers() {
         return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());
     }
 
+    /** Returns the state of a listed member. The brokers do not show heartbeats, so a discovered one runs. */
     public MemberState stateOf(Member member) {
-        return MemberState.of(member, observed);
+        return discovered.isPresent() ? MemberState.RUNNING : MemberState.of(member, observed);
     }
 
     /** Returns the state of a member, which is gone if the group does not list it. */

@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.Member;
+import java.time.Duration;
 
 /** What a member of a group is doing. This is the only definition of whether a member is alive. */
 public enum MemberState {
@@ -16,7 +17,17 @@ public enum MemberState {
 
     /** Returns the state of a member that its group lists. */
     public static MemberState of(Member member, ObservedPeriod observed) {
-        return Patience.HEARTBEAT.isOverAfter(observed.since(member.lastSeen())) ? SILENT : RUNNING;
+        if (member.joiningSince().isPresent()) {
+            Duration waited = observed.since(member.joiningSince().get());
+            return Patience.HEARTBEAT.isOverAfter(waited.minus(member.longestJoin())) ? SILENT : JOINING;
+        }
+        // Kafka advises a third of the session timeout at most.
+        Duration interval = member.heartbeatInterval()
+                .or(() -> member.sessionTimeout().map(session -> session.dividedBy(3)))
+                .orElse(Duration.ZERO);
+        return observed.since(member.lastSeen()).compareTo(Patience.HEARTBEAT.orLonger(interval.multipliedBy(2))) < 0
+                ? RUNNING
+                : SILENT;
     }
 
     /** Returns whether the member's process is known to run. */

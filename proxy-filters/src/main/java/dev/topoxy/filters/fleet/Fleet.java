@@ -22,7 +22,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * The groups of a cluster, as this proxy and others see them. {@link FleetExchange} delivers the summaries of the others.
  * A summary replaces the previous one of the same proxy, and becomes old if no other follows. The members of an old
- * summary no longer count. Thread-safe.
+ * summary stay until their sessions end. Thread-safe.
  */
 public final class Fleet {
 
@@ -30,9 +30,6 @@ public final class Fleet {
 
     /** Time after the expiry of a summary within which the broker reassigns the tasks of dead members. */
     private static final Duration TAKEOVER = Duration.ofSeconds(90);
-
-    /** Time after which the broker has removed members that have died with their proxy. */
-    private static final Duration SESSION = Duration.ofMinutes(1);
 
     private final GroupRegistry groups;
     private final Sections sections = new Sections();
@@ -116,6 +113,13 @@ public final class Fleet {
 
     /** Returns the members and rebalances of a group, as all proxies see them. */
     public Membership membership(String groupId) {
+        Membership observed = observedMembership(groupId);
+        List<Member> unobserved = membersOf(groupId, summary -> !isCurrent(summary));
+        return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, groups.now());
+    }
+
+    /** Returns a membership without the members of proxies that have vanished. */
+    private Membership observedMembership(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
         List<Membership> parts = new ArrayList<>(List.of(here));
         summaries.of(groupId).filter(this::isCurrent).map(Summary::membership).forEach(parts::add);
@@ -126,17 +130,7 @@ public final class Fleet {
                     .filter(summary -> !isCurrent(summary))
                     .forEach(summary -> parts.add(summary.membership().withoutMembers()));
         }
-        if (parts.size() == 1) {
-            return here;
-        }
-        Membership all = Membership.of(parts);
-        return all.members().isEmpty()
-                ? all.withTimedOut(
-                        membersOf(
-                                groupId,
-                                summary -> !isCurrent(summary) && age(summary).compareTo(SESSION) >= 0),
-                        SESSION)
-                : all;
+        return parts.size() == 1 ? here : Membership.of(parts);
     }
 
     /** Returns the time for which this proxy has the facts of all proxies that carry a group. */
@@ -266,7 +260,7 @@ public final class Fleet {
         List<Member> silent = membersOf(
                 groupId, summary -> !isCurrent(summary) && isRecent(summary.receivedNanos() + TAKEOVER.toNanos()));
         if (!silent.isEmpty()) {
-            Membership current = membership(groupId);
+            Membership current = observedMembership(groupId);
             silent.stream()
                     .filter(current::hasReplaced)
                     .forEach(member -> groups.removedElsewhere(groupId, member, current.members()));

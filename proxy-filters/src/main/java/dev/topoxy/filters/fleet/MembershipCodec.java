@@ -65,18 +65,22 @@ final class MembershipCodec {
     }
 
     private static Member readMember(MessageInput in, Instant now) throws IOException {
-        return new Member(
-                in.readText(),
-                in.readText(),
-                in.readText(),
-                in.readOptionalText(),
-                in.readOptionalText(),
-                past(now.toEpochMilli() - in.readLong(), now),
-                past(now.toEpochMilli() - in.readLong(), now),
-                in.readBoolean()
-                        ? Optional.of(new Tasks(
-                                in.readList(in::readText), in.readList(in::readText), in.readList(in::readText)))
-                        : Optional.empty());
+        String id = in.readText();
+        String clientId = in.readText();
+        String address = in.readText();
+        return Member.builder(id, clientId, address, now)
+                .processId(in.readOptionalText())
+                .instanceId(in.readOptionalText())
+                .lastSeen(past(now.toEpochMilli() - in.readLong(), now))
+                .tasksChanged(past(now.toEpochMilli() - in.readLong(), now))
+                .tasks(
+                        in.readBoolean()
+                                ? Optional.of(new Tasks(
+                                        in.readList(in::readText),
+                                        in.readList(in::readText),
+                                        in.readList(in::readText)))
+                                : Optional.empty())
+                .build();
     }
 
     private static void write(Rebalance rebalance, MessageOutput out) throws IOException {

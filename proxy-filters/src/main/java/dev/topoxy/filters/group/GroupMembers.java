@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class GroupMembers {
     private static final Duration SWEEP_INTERVAL_IN_REBALANCE = Duration.ofMillis(100);
 
     private final Seats seats = new Seats();
+    private final PendingJoins pending = new PendingJoins();
     private final RebalanceLog rebalances = new RebalanceLog();
     private final Handovers handovers = new Handovers(seats, rebalances, this::kind);
     private final DescribeSchedule schedule = new DescribeSchedule();
@@ -54,9 +56,13 @@ public final class GroupMembers {
     public synchronized void accepted(Accepted event, Instant now) {
         identify(event);
         schedule.seen(event.epoch(), event.join().isPresent(), now);
+        pending.remove(event.origin().memberId());
         Seat seat = seatOf(event, now);
         if (seat == null) {
             return;
+        }
+        if (!event.hasNews()) {
+            seat.presence().measureInterval(now);
         }
         seat.presence().seen(event.epoch(), requests++, now);
         sweepIfDue(event.hasNews() ? SWEEP_INTERVAL_IN_REBALANCE : SWEEP_INTERVAL, now);
@@ -133,6 +139,17 @@ public final class GroupMembers {
         return seats.replace(seat, seat.member().with(Work.UNKNOWN, now));
     }
 
+    /** Records the first join of a member of a classic group, for which the coordinator has just given it an id. */
+    synchronized void joining(Origin origin, Join join, Instant now) {
+        if (kind == null) {
+            kind = join.kind();
+            protocol = origin.protocol();
+        }
+        if (!contains(origin.memberId()) && origin.memberId().length() <= MAX_ID_CHARS) {
+            pending.add(origin, join, now);
+        }
+    }
+
     /** Records that a member of a classic group has asked to join again. */
     synchronized void rejoining(String memberId, Trigger trigger, Instant now) {
         Seat seat = seats.get(memberId);
@@ -162,6 +179,8 @@ public final class GroupMembers {
         if (assignment.heartbeatInterval().isEmpty() && seat.presence().epoch() != generation) {
             generation = seat.presence().epoch();
             nextProbe = Optional.empty();
+            // The coordinator answers all joins together.
+            pending.removeIf(any -> true);
             handovers.startRound(generation, now);
         }
         nextProbe = assignment.nextProbe().or(() -> nextProbe);
@@ -204,6 +223,7 @@ public final class GroupMembers {
 
     /** Records that a member has left the group. */
     public synchronized void left(String memberId, Trigger trigger, Instant now) {
+        pending.remove(memberId);
         Seat seat = seats.get(memberId);
         if (seat != null) {
             handovers.remove(
@@ -217,6 +237,7 @@ public final class GroupMembers {
 
     /** Records that the broker has removed a member from the group. */
     public synchronized void removed(String memberId, Instant now) {
+        pending.remove(memberId);
         Seat seat = seats.get(memberId);
         if (seat != null) {
             handovers.timedOut(seat, now);
@@ -237,6 +258,9 @@ public final class GroupMembers {
     /** Records members that now send their heartbeats through other proxies. They are still in the group, and work. */
     public synchronized void seenElsewhere(List<Member> others) {
         for (Member other : others) {
+            if (other.joiningSince().isEmpty()) {
+                pending.remove(other.id());
+            }
             Seat seat = seats.get(other.id());
             if (seat != null && seat.presence().lastSeen().isBefore(other.lastSeen())) {
                 seats.remove(seat);
@@ -274,9 +298,10 @@ public final class GroupMembers {
 
     private void removeExpired(Instant now) {
         lastSweep = now;
+        pending.removeExpired(now);
         seats.matching(seat -> seat.presence().isExpired(now)).forEach(seat -> handovers.timedOut(seat, now));
         if (seats.matching(seat -> seat.presence().isWaiting()).isEmpty()) {
-            rebalances.forgetWaiting(now.minus(Presence.ASSUMED_SESSION_TIMEOUT));
+            rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
         }
     }
 
@@ -313,7 +338,8 @@ public final class GroupMembers {
     /** Returns the members and the last rebalances. */
     public synchronized Membership view(Instant now) {
         removeExpired(now);
-        List<Member> members = seats.view();
+        List<Member> members = InstanceNames.distinct(
+                Stream.concat(seats.view().stream(), pending.view().stream()).toList());
         return new Membership(
                 members,
                 InstanceNames.current(rebalances.newestFirst(), members),

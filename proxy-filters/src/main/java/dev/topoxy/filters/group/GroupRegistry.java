@@ -87,6 +87,14 @@ public final class GroupRegistry implements Feature {
         }
     }
 
+    /**
+     * Records that a new member of a classic group waits for the answer to its join. The coordinator must have given it its
+     * id, which proves that it may read the group.
+     */
+    public void joining(MemberEvent.Origin origin, MemberEvent.Join join) {
+        memberships.joining(origin, join, now());
+    }
+
     /** Returns whether the sender is or was accepted on its connection. Any client can cause errors for another member. */
     private boolean recordInStreamsGroup(MemberEvent event) {
         if (!(event instanceof MemberEvent.Accepted alive)) {

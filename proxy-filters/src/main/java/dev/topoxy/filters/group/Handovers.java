@@ -53,7 +53,7 @@ final class Handovers {
                 ? before
                 : before.stream().filter(each -> !gained.contains(each)).toList();
         rebalances.stopped(lost, released.orElse(now), now);
-        seat.presence().assigned();
+        seat.presence().assigned(assignment);
         before.forEach(gained::remove);
         if (!gained.isEmpty()) {
             owners(gained, assignment.work(), seat).forEach(other -> takeAway(other, gained, assignment, now));

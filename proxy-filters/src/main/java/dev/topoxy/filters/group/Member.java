@@ -3,6 +3,7 @@ package dev.topoxy.filters.group;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.MemberEvent.Work;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,10 @@ import java.util.OptionalInt;
  * @param partitions partitions that the member reads; empty if they are unknown, as with the streams protocol
  * @param endpoint {@code application.server} of its instance
  * @param instance name of the application instance that it belongs to
+ * @param heartbeatInterval the interval that the broker has set, or else the time between its last two heartbeats
+ * @param sessionTimeout how long the broker keeps it without heartbeats; only the classic protocol states it
+ * @param rebalanceTimeout its {@code max.poll.interval.ms}, which is also how long a join may wait
+ * @param joiningSince when it sent the JoinGroup request that the broker has not answered yet
  */
 public record Member(
         String id,
@@ -33,109 +38,82 @@ public record Member(
         Optional<Tasks> tasks,
         Optional<Partitions> partitions,
         Optional<String> endpoint,
-        String instance) {
+        String instance,
+        Optional<Duration> heartbeatInterval,
+        Optional<Duration> sessionTimeout,
+        Optional<Duration> rebalanceTimeout,
+        Optional<Instant> joiningSince) {
 
     /** Maximum length of a name. Longer ones are cut off. */
     static final int MAX_CHARS = 200;
 
-    /** Creates a member without partitions and endpoint. */
-    public Member(
-            String id,
-            String clientId,
-            String address,
-            Optional<String> processId,
-            Optional<String> instanceId,
-            Instant lastSeen,
-            Instant tasksChanged,
-            Optional<Tasks> tasks) {
-        this(
-                id,
-                clientId,
-                address,
-                processId,
-                instanceId,
-                lastSeen,
-                tasksChanged,
-                tasks,
-                Optional.empty(),
-                Optional.empty(),
-                InstanceNames.of(clientId, address, instanceId, Optional.empty(), Optional.empty()));
+    /** The longest session timeout that brokers allow by default for the newer protocols, which do not send it. */
+    static final Duration ASSUMED_SESSION_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The default of {@code max.poll.interval.ms}. */
+    static final Duration ASSUMED_REBALANCE_TIMEOUT = Duration.ofMinutes(5);
+
+    public static Builder builder(String id, String clientId, String address, Instant lastSeen) {
+        return new Builder(id, clientId, address, lastSeen);
+    }
+
+    public Builder toBuilder() {
+        return builder(id, clientId, address, lastSeen)
+                .processId(processId)
+                .instanceId(instanceId)
+                .tasksChanged(tasksChanged)
+                .tasks(tasks)
+                .partitions(partitions)
+                .endpoint(endpoint)
+                .instance(instance)
+                .heartbeatInterval(heartbeatInterval)
+                .sessionTimeout(sessionTimeout)
+                .rebalanceTimeout(rebalanceTimeout)
+                .joiningSince(joiningSince);
     }
 
     /** Returns a member whose work is unknown. */
     public static Member of(String id, String clientId, String address, Profile profile, Instant now) {
-        return new Member(
-                        id,
-                        shortened(clientId),
-                        address,
-                        Optional.empty(),
-                        Optional.empty(),
-                        now,
-                        now,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        "")
-                .with(profile);
+        return builder(id, shortened(clientId), address, now).build().with(profile);
     }
 
     private static String shortened(String name) {
         return name.substring(0, Math.min(name.length(), MAX_CHARS));
     }
 
-    Member seen(Instant now) {
-        return new Member(
-                id, clientId, address, processId, instanceId, now, tasksChanged, tasks, partitions, endpoint, instance);
-    }
-
     Member named(String name) {
-        return new Member(
-                id,
-                clientId,
-                address,
-                processId,
-                instanceId,
-                lastSeen,
-                tasksChanged,
-                tasks,
-                partitions,
-                endpoint,
-                name);
+        return toBuilder().instance(name).build();
     }
 
     /** Returns this member with other work. */
     public Member with(Work work, Instant changed) {
-        return new Member(
-                id,
-                clientId,
-                address,
-                processId,
-                instanceId,
-                lastSeen,
-                changed,
-                work.tasks(),
-                work.partitions(),
-                endpoint,
-                instance);
+        return toBuilder()
+                .tasksChanged(changed)
+                .tasks(work.tasks())
+                .partitions(work.partitions())
+                .build();
     }
 
     /** Returns this member, completed with what it has said about itself. */
     Member with(Profile profile) {
-        Optional<String> process = profile.processId().map(Member::shortened).or(() -> processId);
         Optional<String> staticId = profile.instanceId().map(Member::shortened).or(() -> instanceId);
         Optional<String> server = profile.endpoint().map(Member::shortened).or(() -> endpoint);
-        return new Member(
-                id,
-                clientId,
-                address,
-                process,
-                staticId,
-                lastSeen,
-                tasksChanged,
-                tasks,
-                partitions,
-                server,
-                InstanceNames.of(clientId, address, staticId, server));
+        return toBuilder()
+                .processId(profile.processId().map(Member::shortened).or(() -> processId))
+                .instanceId(staticId)
+                .endpoint(server)
+                .instance(InstanceNames.of(clientId, address, staticId, server))
+                .build();
+    }
+
+    /** Returns when the broker removes this member, unless it sends another heartbeat or joins. */
+    public Instant sessionEnd() {
+        return lastSeen.plus(sessionTimeout.orElse(ASSUMED_SESSION_TIMEOUT));
+    }
+
+    /** Returns how long the broker may take to answer a join of this member. */
+    public Duration longestJoin() {
+        return rebalanceTimeout.orElse(ASSUMED_REBALANCE_TIMEOUT);
     }
 
     Work work() {
@@ -165,5 +143,114 @@ public record Member(
     /** Returns the number of a stream thread from its client id. Empty for other clients. */
     public static OptionalInt thread(String clientId) {
         return InstanceNames.thread(clientId);
+    }
+
+    /** Builds a {@link Member}. What is not set is unknown. */
+    public static final class Builder {
+
+        private final String id;
+        private final String clientId;
+        private final String address;
+        private Optional<String> processId = Optional.empty();
+        private Optional<String> instanceId = Optional.empty();
+        private Instant lastSeen;
+        private Instant tasksChanged;
+        private Optional<Tasks> tasks = Optional.empty();
+        private Optional<Partitions> partitions = Optional.empty();
+        private Optional<String> endpoint = Optional.empty();
+        private Optional<String> instance = Optional.empty();
+        private Optional<Duration> heartbeatInterval = Optional.empty();
+        private Optional<Duration> sessionTimeout = Optional.empty();
+        private Optional<Duration> rebalanceTimeout = Optional.empty();
+        private Optional<Instant> joiningSince = Optional.empty();
+
+        private Builder(String id, String clientId, String address, Instant lastSeen) {
+            this.id = id;
+            this.clientId = clientId;
+            this.address = address;
+            this.lastSeen = lastSeen;
+            this.tasksChanged = lastSeen;
+        }
+
+        public Builder lastSeen(Instant lastSeen) {
+            this.lastSeen = lastSeen;
+            return this;
+        }
+
+        /** Sets the name of the instance, which otherwise follows from the other names. */
+        public Builder instance(String instance) {
+            this.instance = Optional.of(instance);
+            return this;
+        }
+
+        public Builder processId(Optional<String> processId) {
+            this.processId = processId;
+            return this;
+        }
+
+        public Builder instanceId(Optional<String> instanceId) {
+            this.instanceId = instanceId;
+            return this;
+        }
+
+        public Builder tasksChanged(Instant tasksChanged) {
+            this.tasksChanged = tasksChanged;
+            return this;
+        }
+
+        public Builder tasks(Optional<Tasks> tasks) {
+            this.tasks = tasks;
+            return this;
+        }
+
+        public Builder partitions(Optional<Partitions> partitions) {
+            this.partitions = partitions;
+            return this;
+        }
+
+        public Builder endpoint(Optional<String> endpoint) {
+            this.endpoint = endpoint;
+            return this;
+        }
+
+        public Builder heartbeatInterval(Optional<Duration> heartbeatInterval) {
+            this.heartbeatInterval = heartbeatInterval;
+            return this;
+        }
+
+        public Builder sessionTimeout(Optional<Duration> sessionTimeout) {
+            this.sessionTimeout = sessionTimeout;
+            return this;
+        }
+
+        public Builder rebalanceTimeout(Optional<Duration> rebalanceTimeout) {
+            this.rebalanceTimeout = rebalanceTimeout;
+            return this;
+        }
+
+        public Builder joiningSince(Optional<Instant> joiningSince) {
+            this.joiningSince = joiningSince;
+            return this;
+        }
+
+        public Member build() {
+            return new Member(
+                    id,
+                    clientId,
+                    address,
+                    processId,
+                    instanceId,
+                    lastSeen,
+                    tasksChanged,
+                    tasks,
+                    partitions,
+                    endpoint,
+                    instance.orElseGet(
+                            () -> InstanceNames.of(clientId, address, instanceId, endpoint, Optional.empty())),
+                    heartbeatInterval,
+                    sessionTimeout,
+                    rebalanceTimeout,
+                    joiningSince);
+        }
     }
 }

@@ -156,6 +156,14 @@ final class Memberships {
         }
     }
 
+    void joining(MemberEvent.Origin origin, MemberEvent.Join join, Instant now) {
+        change(origin.groupId(), entry -> {
+            entry.isForeign = false;
+            entry.lastSeen = nanoTime.getAsLong();
+            entry.members.joining(origin, join, now);
+        });
+    }
+
     /** Records that the members of a group are no consumers, so that their heartbeats are ignored. */
     synchronized void markForeign(String groupId) {
         remove(groupId);

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.filters.group.MemberEvent.Assignment;
 import dev.topoxy.filters.group.MemberEvent.Join;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,14 +12,12 @@ import java.util.Optional;
  */
 final class Presence {
 
-    /** The longest session timeout that brokers allow by default for the newer protocols, which do not send it. */
-    static final Duration ASSUMED_SESSION_TIMEOUT = Duration.ofMinutes(1);
+    private static final long UNKNOWN = -1;
 
-    /** The default of {@code max.poll.interval.ms}. */
-    private static final Duration ASSUMED_REBALANCE_TIMEOUT = Duration.ofMinutes(5);
-
-    private long sessionTimeout = ASSUMED_SESSION_TIMEOUT.toMillis();
-    private long rebalanceTimeout = ASSUMED_REBALANCE_TIMEOUT.toMillis();
+    private long sessionTimeout = UNKNOWN;
+    private long rebalanceTimeout = UNKNOWN;
+    private long heartbeatInterval = UNKNOWN;
+    private boolean isIntervalSetByBroker;
     private long lastSeen;
     private long sessionStart;
     private long order;
@@ -42,6 +41,13 @@ final class Presence {
         this.order = order;
         lastSeen = now.toEpochMilli();
         sessionStart = lastSeen;
+    }
+
+    /** Measures the heartbeat interval. Call it before {@link #seen}, for a heartbeat that no event has brought forward. */
+    void measureInterval(Instant now) {
+        if (!isIntervalSetByBroker && !waiting && lastSeen != 0) {
+            heartbeatInterval = Math.max(0, now.toEpochMilli() - lastSeen);
+        }
     }
 
     void rejoining(Instant now) {
@@ -75,8 +81,12 @@ final class Presence {
         joinSent += millis;
     }
 
-    void assigned() {
+    void assigned(Assignment assignment) {
         released = false;
+        assignment.heartbeatInterval().ifPresent(interval -> {
+            heartbeatInterval = interval.toMillis();
+            isIntervalSetByBroker = true;
+        });
     }
 
     boolean isWaiting() {
@@ -84,8 +94,27 @@ final class Presence {
     }
 
     boolean isExpired(Instant now) {
-        long end = waiting ? Math.max(sessionStart, joinSent + rebalanceTimeout) : sessionStart;
-        return end + sessionTimeout < now.toEpochMilli();
+        long longestJoin =
+                known(rebalanceTimeout).orElse(Member.ASSUMED_REBALANCE_TIMEOUT).toMillis();
+        long session =
+                known(sessionTimeout).orElse(Member.ASSUMED_SESSION_TIMEOUT).toMillis();
+        long end = waiting ? Math.max(sessionStart, joinSent + longestJoin) : sessionStart;
+        return end + session < now.toEpochMilli();
+    }
+
+    /** Returns a member with these times. */
+    Member addTo(Member member) {
+        return member.toBuilder()
+                .lastSeen(lastSeen())
+                .heartbeatInterval(known(heartbeatInterval))
+                .sessionTimeout(known(sessionTimeout))
+                .rebalanceTimeout(known(rebalanceTimeout))
+                .joiningSince(waiting ? Optional.of(joinSent()) : Optional.empty())
+                .build();
+    }
+
+    private static Optional<Duration> known(long millis) {
+        return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
     }
 
     /** Returns when the member gave up all its work, if it has done so to join again. */

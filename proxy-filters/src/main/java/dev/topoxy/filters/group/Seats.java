@@ -18,7 +18,7 @@ final class Seats {
         }
 
         Member view() {
-            return member.seen(presence.lastSeen());
+            return presence.addTo(member);
         }
     }
 
@@ -73,7 +73,6 @@ final class Seats {
 
     /** Returns the members in the order of their last heartbeats. */
     List<Member> view() {
-        return InstanceNames.distinct(
-                matching(any -> true).stream().map(Seat::view).toList());
+        return matching(any -> true).stream().map(Seat::view).toList();
     }
 }

@@ -57,15 +57,10 @@ class DiagnosisTest {
     private Instant now = NOW;
 
     private static Member member(String id, String instance, String... active) {
-        return new Member(
-                id,
-                instance + "-StreamThread-1-consumer",
-                "10.42.3.18",
-                Optional.of("6b5c01aa-1111-2222-3333-0123456789ab"),
-                Optional.empty(),
-                NOW,
-                NOW,
-                Optional.of(new Tasks(List.of(active), List.of(), List.of())));
+        return Member.builder(id, instance + "-StreamThread-1-consumer", "10.42.3.18", NOW)
+                .processId(Optional.of("6b5c01aa-1111-2222-3333-0123456789ab"))
+                .tasks(Optional.of(new Tasks(List.of(active), List.of(), List.of())))
+                .build();
     }
 
     private Application shop() {

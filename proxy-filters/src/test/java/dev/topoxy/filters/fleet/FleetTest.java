@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.application.MemberState;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -72,6 +73,11 @@ class FleetTest {
             return fleet.membership(GROUP).rebalances().stream()
                     .filter(rebalance -> rebalance.cause() == Rebalance.Cause.TIMED_OUT)
                     .toList();
+        }
+
+        private Map<String, MemberState> states() {
+            return fleet.membership(GROUP).members().stream()
+                    .collect(Collectors.toMap(Member::id, member -> MemberState.of(member, fleet.observed(GROUP))));
         }
 
         private Map<String, List<String>> active() {
@@ -152,15 +158,20 @@ class FleetTest {
     }
 
     @Test
-    void members_of_a_proxy_that_is_gone_disappear_after_three_intervals() throws IOException {
+    void members_of_a_proxy_that_is_gone_are_silent_until_their_session_ends() throws IOException {
         one.heartbeat("a", 0, 0);
         other.heartbeat("b", 0, 1);
         exchange();
         pass(25);
         one.heartbeat("a", 1, 0);
         assertThat(one.active()).hasSize(2);
-        pass(10);
+        assertThat(one.states()).as("while its summary may still come").containsEntry("b", MemberState.RUNNING);
 
+        pass(10);
+        assertThat(one.states()).isEqualTo(Map.of("a", MemberState.RUNNING, "b", MemberState.SILENT));
+        assertThat(one.active()).containsEntry("b", List.of("0_1"));
+
+        pass(26);
         assertThat(one.active()).containsOnlyKeys("a");
     }
 
@@ -176,6 +187,7 @@ class FleetTest {
 
         pass(10);
         one.heartbeat("a", 1, 0, 1);
+        assertThat(one.active()).containsOnlyKeys("a");
         List<Rebalance> removals = one.removals();
         assertThat(removals).singleElement().satisfies(removal -> {
             assertThat(removal.instances()).containsExactly("shop-b");

@@ -3,6 +3,7 @@ package dev.topoxy.filters.group.classic;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.group.GroupKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -30,6 +31,9 @@ final class Drafts {
 
         Optional<MemberSubscription> subscription = Optional.empty();
 
+        /** What the member is, according to the last assignor that it offers. */
+        GroupKind kind = GroupKind.CONSUMER;
+
         /** The whole group, if the member is its leader. */
         Optional<Survey> survey = Optional.empty();
 
@@ -45,9 +49,14 @@ final class Drafts {
 
     /** Changes the draft of a connection, which is added first if necessary, and updates its size. */
     void change(ConnectionId connection, Consumer<Draft> change) {
-        Draft draft = Objects.requireNonNullElseGet(drafts.get(connection), Draft::new);
+        Draft draft = get(connection);
         change.accept(draft);
         drafts.put(connection, draft);
+    }
+
+    /** Returns the draft of a connection, which must not be changed. It is blank if there is none. */
+    Draft get(ConnectionId connection) {
+        return Objects.requireNonNullElseGet(drafts.get(connection), Draft::new);
     }
 
     boolean isLeader(ConnectionId connection) {
@@ -57,7 +66,7 @@ final class Drafts {
 
     /** Removes the draft of a connection, and returns it. It is blank if there was none. */
     Draft remove(ConnectionId connection) {
-        Draft draft = Objects.requireNonNullElseGet(drafts.get(connection), Draft::new);
+        Draft draft = get(connection);
         drafts.remove(connection);
         return draft;
     }

@@ -4,6 +4,7 @@ import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import dev.topoxy.filters.group.MemberEvent.Join;
@@ -67,6 +68,9 @@ final class JoinObserver implements FieldObserver {
     /** Why the client became a new member, while it has a member id but has not joined with it. */
     private Optional<Trigger> arrival = Optional.empty();
 
+    /** The new member to which the coordinator has given an id in its last response. */
+    private Optional<Origin> invited = Optional.empty();
+
     /** The hash code of the topics in the member's last subscription. */
     private int lastTopics;
 
@@ -127,6 +131,7 @@ final class JoinObserver implements FieldObserver {
                 // The subscriptions for several assignors only differ in their user data.
                 draft.subscription = take(draft, exchange, OFFERED_SUBSCRIPTION, OFFERED_ASSIGNOR);
                 draft.groupId = exchange.text(GROUP);
+                draft.kind = MemberSubscription.kind(exchange.text(OFFERED_ASSIGNOR));
             } else {
                 Optional<MemberSubscription> subscription = take(draft, exchange, OTHER_SUBSCRIPTION, ASSIGNOR);
                 draft.survey.ifPresent(survey -> survey.add(exchange.text(OTHER_MEMBER), subscription));
@@ -147,6 +152,19 @@ final class JoinObserver implements FieldObserver {
                 .acceptedAs(exchange.text(GROUP))
                 .filter(member -> member.memberId().equals(exchange.text(CLAIMED_MEMBER)))
                 .ifPresent(member -> groups.record(new Rejoining(member, stated(exchange))));
+        invited.filter(member -> member.groupId().equals(exchange.text(GROUP))
+                        && member.memberId().equals(exchange.text(CLAIMED_MEMBER))
+                        && isConsumer(exchange))
+                .ifPresent(member -> {
+                    Draft draft = drafts.get(connection.id());
+                    groups.joining(
+                            member,
+                            join(
+                                    exchange,
+                                    draft.kind,
+                                    Trigger.STARTED,
+                                    draft.subscription.orElse(MemberSubscription.UNKNOWN)));
+                });
     }
 
     private Trigger stated(Exchange exchange) {
@@ -168,6 +186,9 @@ final class JoinObserver implements FieldObserver {
             boolean wasMember = connection.acceptedAs(groupId).isPresent() || stated(exchange) == Trigger.RETURNED;
             arrival = Optional.of(wasMember ? Trigger.RETURNED : Trigger.STARTED);
         }
+        invited = error == Errors.MEMBER_ID_REQUIRED
+                ? Optional.of(connection.origin(groupId, exchange.text(MEMBER)))
+                : Optional.empty();
         if (error != Errors.NONE) {
             connection.rejected(connection.origin(groupId, exchange.text(CLAIMED_MEMBER)), error);
             return;
@@ -201,15 +222,7 @@ final class JoinObserver implements FieldObserver {
         }
         arrival = Optional.empty();
         lastTopics = sent.isPresent() ? topics : 0;
-        Join join = new Join(
-                MemberSubscription.kind(exchange.text(ASSIGNOR)),
-                trigger,
-                subscription.profile(Optional.of(exchange.text(INSTANCE)).filter(id -> !id.isEmpty())),
-                Optional.empty(),
-                Optional.of(Duration.ofMillis(exchange.number(SESSION_TIMEOUT))),
-                Optional.of(Duration.ofMillis(
-                        exchange.number(exchange.has(REBALANCE_TIMEOUT) ? REBALANCE_TIMEOUT : SESSION_TIMEOUT))),
-                subscription.ownsPartitions());
+        Join join = join(exchange, MemberSubscription.kind(exchange.text(ASSIGNOR)), trigger, subscription);
         connection.accepted(new Accepted(
                 origin,
                 (int) exchange.number(GENERATION),
@@ -218,5 +231,17 @@ final class JoinObserver implements FieldObserver {
                 Optional.empty(),
                 Optional.empty(),
                 subscription.requestsShutdown()));
+    }
+
+    private static Join join(Exchange exchange, GroupKind kind, Trigger trigger, MemberSubscription subscription) {
+        return new Join(
+                kind,
+                trigger,
+                subscription.profile(Optional.of(exchange.text(INSTANCE)).filter(id -> !id.isEmpty())),
+                Optional.empty(),
+                Optional.of(Duration.ofMillis(exchange.number(SESSION_TIMEOUT))),
+                Optional.of(Duration.ofMillis(
+                        exchange.number(exchange.has(REBALANCE_TIMEOUT) ? REBALANCE_TIMEOUT : SESSION_TIMEOUT))),
+                subscription.ownsPartitions());
     }
 }

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.filters.application.MemberState;
+import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.ClassicLayout.Subtopology;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
@@ -67,6 +70,63 @@ class ClassicGroupsTest {
         broker.supports(ApiKeys.HEARTBEAT, 0, 4);
         broker.respond(ApiKeys.HEARTBEAT, request -> new HeartbeatResponseData());
         describeAs(new DescribedGroup().setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+    }
+
+    private Map<String, MemberState> states() {
+        return groups.membership("shop").orElseThrow().members().stream()
+                .collect(Collectors.toMap(Member::id, member -> MemberState.of(member, ObservedPeriod.until(now))));
+    }
+
+    @Test
+    void members_are_joining_while_the_coordinator_waits_for_an_instance_that_has_not_left() {
+        SimulatedMember successor = member("c");
+        List.of(a, b, successor).forEach(member -> member.sessionTimeout = Duration.ofSeconds(150));
+        SimulatedMember.round(1, a.arrive("").gets("0_0"), b.arrive("").gets("0_1"));
+        now = now.plusSeconds(3);
+        a.heartbeat();
+        b.heartbeat();
+
+        successor.arrive("");
+        a.rejoin(BYSTANDER);
+        now = now.plusSeconds(140);
+        assertThat(states())
+                .isEqualTo(Map.of("a", MemberState.JOINING, "b", MemberState.SILENT, "c", MemberState.JOINING));
+
+        now = now.plusSeconds(11);
+        SimulatedMember.round(2, a, successor.gets("0_1"));
+        assertThat(states()).isEqualTo(Map.of("a", MemberState.RUNNING, "c", MemberState.RUNNING));
+    }
+
+    @Test
+    void a_first_join_counts_at_a_new_proxy_until_it_must_have_been_answered() {
+        a.arrive("");
+        now = now.plusSeconds(290);
+        assertThat(states()).isEqualTo(Map.of("a", MemberState.JOINING));
+        assertThat(groups.kind("shop")).contains(GroupKind.STREAMS);
+
+        now = now.plusSeconds(30);
+        assertThat(states()).isEmpty();
+    }
+
+    @Test
+    void a_join_with_an_id_that_the_coordinator_has_not_given_out_adds_no_member() {
+        a.rejoin("");
+
+        assertThat(groups.membership("shop")).isEmpty();
+    }
+
+    @Test
+    void a_member_with_rare_heartbeats_is_silent_after_it_has_missed_two() {
+        a.sessionTimeout = Duration.ofMinutes(10);
+        SimulatedMember.round(1, a.arrive("").gets("0_0"));
+        now = now.plusSeconds(30);
+        assertThat(states()).containsEntry("a", MemberState.RUNNING);
+        a.heartbeat();
+
+        now = now.plusSeconds(59);
+        assertThat(states()).containsEntry("a", MemberState.RUNNING);
+        now = now.plusSeconds(1);
+        assertThat(states()).containsEntry("a", MemberState.SILENT);
     }
 
     private void describeAs(DescribedGroup group) {

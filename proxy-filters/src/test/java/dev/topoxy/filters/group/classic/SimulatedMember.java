@@ -36,6 +36,7 @@ final class SimulatedMember {
 
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
+    Duration sessionTimeout = SESSION_TIMEOUT;
     final String id;
     final ScriptedConnection connection;
     String group = "shop";
@@ -78,7 +79,7 @@ final class SimulatedMember {
                 .setMemberId(memberId)
                 .setGroupInstanceId(instanceId)
                 .setProtocolType(type)
-                .setSessionTimeoutMs((int) SESSION_TIMEOUT.toMillis())
+                .setSessionTimeoutMs((int) sessionTimeout.toMillis())
                 .setRebalanceTimeoutMs(300_000)
                 .setReason(reason);
         for (int i = 0; i < otherOffers; i++) {
