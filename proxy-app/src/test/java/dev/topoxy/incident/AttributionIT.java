@@ -46,7 +46,7 @@ class AttributionIT {
                     .createAcls(List.of(allowAll(ResourceType.TOPIC), allowAll(ResourceType.GROUP)))
                     .all()
                     .get();
-            Proxy proxy = stage.proxies(shop.setup.route()).get(0);
+            ProxyApi proxy = stage.proxies(shop.setup.route()).get(0).api();
             shop.settings.put("client.id", "app");
             shop.feed(4);
             shop.start(shop.copying());
@@ -73,7 +73,7 @@ class AttributionIT {
         }
     }
 
-    private static List<String> titles(Proxy proxy) {
+    private static List<String> titles(ProxyApi proxy) {
         return proxy.details("shop").path("problems").findValuesAsText("title");
     }
 

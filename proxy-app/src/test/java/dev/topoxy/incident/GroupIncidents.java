@@ -39,6 +39,7 @@ final class GroupIncidents {
             scene.watch.pass(Duration.ofSeconds(150));
             scene.awaitRunning();
         }
+        scene.watch.tolerateAlarms();
         scene.expectRecovery();
     }
 
@@ -125,6 +126,7 @@ final class GroupIncidents {
         scene.awaitWorking();
         crashes.set(true);
         scene.watch.pass(Duration.ofSeconds(45));
+        scene.watch.tolerateAlarms();
         scene.expectRecovery();
     }
 

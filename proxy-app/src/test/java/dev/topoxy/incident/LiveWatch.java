@@ -34,7 +34,7 @@ final class LiveWatch extends Watch {
      *
      * @param answerTimeout time for which the proxy may restart, or be too busy to answer
      */
-    LiveWatch(String application, Proxy proxy, Duration answerTimeout) {
+    LiveWatch(String application, ProxyApi proxy, Duration answerTimeout) {
         super(application, proxy);
         this.answerTimeout = answerTimeout;
     }

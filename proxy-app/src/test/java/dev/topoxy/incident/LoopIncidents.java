@@ -99,7 +99,7 @@ final class LoopIncidents {
     private static void sidecarRestartsWithItsApplication(Scene scene) throws Exception {
         Proxy sidecar = scene.stage.sidecar(scene.name);
         scene.use(sidecar);
-        scene.watch.lookAt(scene.stage.viewer());
+        scene.watch.lookAt(scene.stage.viewer().api());
         scene.run(rejecting(scene, new AtomicBoolean()));
         long suspect = scene.send(POISON);
         Instance instance = scene.instances.get(0);

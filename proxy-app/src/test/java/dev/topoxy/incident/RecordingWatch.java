@@ -46,7 +46,7 @@ final class RecordingWatch extends Watch {
      *
      * @param bound promised time from the evidence to the diagnosis
      */
-    RecordingWatch(Recorder recorder, Proxy proxy, TruthPoller poller, Duration bound) {
+    RecordingWatch(Recorder recorder, ProxyApi proxy, TruthPoller poller, Duration bound) {
         super(recorder.application, proxy);
         this.recorder = recorder;
         this.poller = poller;
@@ -112,6 +112,12 @@ final class RecordingWatch extends Watch {
                         last.kinds(),
                         last.words(),
                         offset));
+    }
+
+    @Override
+    void tolerateAlarms() {
+        marks.add(
+                new Fault(quietUntil, quietUntil, bound, recorder.now(), false, List.of(), List.of(), Mark.NO_OFFSET));
     }
 
     @Override

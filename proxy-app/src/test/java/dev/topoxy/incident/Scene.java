@@ -105,8 +105,8 @@ final class Scene implements AutoCloseable {
         recorder = stage.poller().map(any -> new Recorder(name, setup.route() != Route.SECURED));
         watch = recorder.isPresent()
                 ? new RecordingWatch(
-                        recorder.get(), proxies.get(0), stage.poller().orElseThrow(), bound)
-                : new LiveWatch(name, proxies.get(0), ANSWER_TIMEOUT);
+                        recorder.get(), proxies.get(0).api(), stage.poller().orElseThrow(), bound)
+                : new LiveWatch(name, proxies.get(0).api(), ANSWER_TIMEOUT);
     }
 
     /** Lets the time pass that a step of the story takes, such as the processing of a slow record. */

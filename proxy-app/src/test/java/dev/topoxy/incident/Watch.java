@@ -34,11 +34,11 @@ abstract class Watch {
     private final String application;
     private final List<String> journal = new CopyOnWriteArrayList<>();
     private final Map<Object, Integer> repetitions = new ConcurrentHashMap<>();
-    private volatile Proxy proxy;
+    private volatile ProxyApi proxy;
     private volatile JsonNode last = MissingNode.getInstance();
     private volatile Optional<Instant> evidence = Optional.empty();
 
-    Watch(String application, Proxy proxy) {
+    Watch(String application, ProxyApi proxy) {
         this.application = application;
         this.proxy = proxy;
     }
@@ -70,8 +70,11 @@ abstract class Watch {
     /** Expects a number within bounds, both inclusive. */
     abstract void expectFigure(Quantity quantity, double min, double max);
 
-    /** Lets time pass, in which an alarm is neither expected nor wrong. */
+    /** Lets time pass. */
     abstract void pass(Duration time);
+
+    /** Notes that a disruption ends, in which an alarm was neither required nor wrong. */
+    void tolerateAlarms() {}
 
     /** Lets the application work for long enough that a recording has healthy traffic before its fault. */
     void warmUp() {}
@@ -79,7 +82,7 @@ abstract class Watch {
     /** Adds a check for all details that a live proxy shows from now on. */
     void checkAlways(Consumer<JsonNode> check) {}
 
-    /** Restarts the proxy of some instances. */
+    /** Notes that the proxy of some instances, which was stopped at a time, runs again. */
     void proxyRestarted(Instant stopped, List<Integer> instances) {
         note("the proxy of the instances " + instances + " has restarted");
     }
@@ -97,7 +100,7 @@ abstract class Watch {
     /** Ends a script that has succeeded. */
     void finish() throws Exception {}
 
-    void lookAt(Proxy other) {
+    void lookAt(ProxyApi other) {
         proxy = other;
     }
 

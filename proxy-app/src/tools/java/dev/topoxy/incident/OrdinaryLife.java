@@ -182,7 +182,7 @@ final class OrdinaryLife implements AutoCloseable {
         scene.keepRunning(() -> {
             stage.proxies(scene.setup.route()).stream()
                     .skip(1)
-                    .forEach(proxy -> collectAlarms(scene.name, proxy.details(scene.name)));
+                    .forEach(proxy -> collectAlarms(scene.name, proxy.api().details(scene.name)));
             collectAlarms(scene.name, scene.watch.look());
             Scene.take(Duration.ofSeconds(3));
         });

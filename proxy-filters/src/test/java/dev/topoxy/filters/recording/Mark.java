@@ -32,7 +32,8 @@ public sealed interface Mark {
      * @param bound time from the evidence within which it must be named
      * @param until when the script removed it, or the end of the recording
      * @param lasts whether it must lead until then; otherwise it is an event, which must be named once
-     * @param kinds the kinds of problem that are right; one of them must lead
+     * @param kinds the kinds of problem that are right; one of them must lead. Without kinds, an alarm is neither
+     *     required nor wrong.
      * @param words what the title and the text of the problem must contain
      * @param offset the offset in partition 0 of the input that the problem and its command must name, or {@link
      *     #NO_OFFSET}
