@@ -1,9 +1,9 @@
 package dev.topoxy.app.metrics;
 
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.io.PrintWriter;

@@ -2,207 +2,188 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.fleet.Shared;
-import dev.topoxy.filters.fleet.Shared.Snapshot;
-import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.GroupFacts;
+import dev.topoxy.filters.offset.OffsetFeature;
+import dev.topoxy.filters.offset.OffsetQuestions;
 import dev.topoxy.filters.offset.OffsetTracker;
-import dev.topoxy.filters.offset.PartitionOffsets;
-import dev.topoxy.filters.telemetry.MetricsHistory;
+import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * The offsets of a cluster's groups as all proxies see them, and their history. One proxy follows each partition: the
- * one that has its member or had it last, or any other if that one is gone. Thread-safe.
- */
+/** The offsets of a cluster's groups, as all proxies together see them. One thread updates them, while others read. */
 public final class ClusterOffsets {
+    /** As long as the last summary of a proxy is kept. */
+    private static final Duration RETENTION = Duration.ofHours(1);
 
-    /** Time within which a running group has given the partitions of a lost instance to others. */
-    private static final Duration TAKEOVER = Duration.ofMinutes(2);
+    private static final int SHARE_BYTES_PER_PARTITION = 1_000;
 
-    /** Time after the start within which running groups have connected, and other proxies have named their groups. */
-    private static final Duration RECALL_AFTER = Duration.ofMinutes(1);
-
-    /** The default of {@code offsets.retention.minutes}. */
-    private static final Duration RECALLED_FOR = Duration.ofDays(7);
-
-    private static final int MAX_RECALLED = 500;
-
+    private final OffsetFeature feature;
     private final OffsetTracker tracker;
-    private final Runnable ticker;
     private final Fleet fleet;
+    private final TrafficSource traffic;
     private final Mode mode;
-    private final Shared<GroupOffsets> shared;
-    private final BoundedMap<String, LagHistory> histories;
-    private final LongSupplier nanoTime;
-    private final InstantSource clock;
-    private final long startNanos;
-    private boolean hasRecalled;
+    private final Shared<GroupFacts> shared;
+    private final Shared<GroupOffsets> sharedByOlder;
+    private final BoundedMap<String, GroupProgress> progress;
+    private final StoppedGroupRecall recall;
+    private final int maxPartitions;
+    private Map<String, OffsetQuestions> questions = new HashMap<>();
 
     /**
-     * Combines a tracker with those of other proxies.
+     * Shares what this proxy sees with a fleet.
      *
-     * @param ticker lets time pass in the tracker
-     * @param share holds the histories; applications that do not fit have none
+     * @param share holds how the offsets have changed
      */
     public ClusterOffsets(
-            OffsetTracker tracker,
-            Runnable ticker,
-            Fleet fleet,
-            Mode mode,
-            HeapShare share,
-            LongSupplier nanoTime,
-            InstantSource clock) {
-        this.tracker = tracker;
-        this.ticker = ticker;
+            OffsetFeature feature, Fleet fleet, TrafficSource traffic, Mode mode, HeapShare share, ModelClock clock) {
+        this.feature = feature;
+        this.tracker = feature.tracker();
         this.fleet = fleet;
+        this.traffic = traffic;
         this.mode = mode;
-        this.shared = fleet.share("offsets", GroupOffsets.class, new Shared.Source<>(tracker::groupIds, tracker::find));
-        this.histories = new BoundedMap<>(share, Duration.ofHours(1), nanoTime);
-        this.nanoTime = nanoTime;
-        this.clock = clock;
-        this.startNanos = nanoTime.getAsLong();
+        this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
+        this.recall = new StoppedGroupRecall(tracker, fleet, mode, clock);
+        this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));
+        sharedByOlder = fleet.shareWithOlder(
+                "offsets",
+                GroupOffsets.class,
+                shared,
+                group -> Optional.of(here(group))
+                        .filter(offsets -> !offsets.partitions().isEmpty()));
     }
 
-    /** Returns the groups that this proxy follows. */
+    /** Returns the groups of which this proxy itself has seen offsets. */
     public List<String> groupIds() {
         return tracker.groupIds();
     }
 
+    /**
+     * Returns the present offsets of an application. Changes nothing.
+     *
+     * @param known all else that is known about it
+     * @param polled its facts if it was discovered, so that no proxy has any
+     */
+    public GroupOffsets find(Application known, Optional<GroupFacts> polled) {
+        return judge(known, polled.orElseGet(() -> sources(known.name()).merged()));
+    }
+
+    private GroupOffsets judge(Application known, GroupFacts facts) {
+        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupProgress last = progress.get(known.name());
+        return (last == null ? new GroupProgress(group.now().millis()) : last.copy())
+                .update(group, mode, maxPartitions)
+                .offsets();
+    }
+
     /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
-    public GroupOffsets here(String group) {
-        return tracker.find(group).orElse(GroupOffsets.NONE).only(each -> !each.readElsewhere());
-    }
-
-    public GroupOffsets find(String group) {
-        List<GroupOffsets> parts = new ArrayList<>(shared.current(group));
-        tracker.find(group).ifPresent(parts::add);
-        GroupOffsets followed = GroupOffsets.of(parts);
-        List<GroupOffsets> all = new ArrayList<>(List.of(followed));
-        for (Snapshot<GroupOffsets> orphan : orphans(group, followed)) {
-            all.add(orphan.value().unwatchedSince(timeOf(orphan), tracker.whyNoQueries()));
+    public GroupOffsets here(String name) {
+        if (!fleet.follows(name)) {
+            return GroupOffsets.NONE;
         }
-        return GroupOffsets.of(all).after(shared.all(group));
+        Application known = Application.builder(name, tracker.now().wall())
+                .observed(fleet.observed(name))
+                .membership(fleet.membership(name))
+                .topicUse(traffic.topicUse(name))
+                .build();
+        OffsetSources sources = sources(name);
+        // Without word from the others, any of them may have a partition that this proxy has not carried last.
+        boolean hearsOthers = (fleet.isShared() || sources.hasOthers())
+                && known.observed().whyIncomplete().isEmpty();
+        return judge(known, sources.merged())
+                .only(each -> sources.isClosestTo(each.name())
+                        && (hearsOthers || (sources.hasCarried(each.name()) && !each.readElsewhere())));
     }
 
-    /** Returns the partitions of proxies that are gone, as far as they still belong to the group and nobody follows them. */
-    private List<Snapshot<GroupOffsets>> orphans(String group, GroupOffsets followed) {
-        List<Snapshot<GroupOffsets>> snapshots = shared.snapshots(group);
-        if (snapshots.stream().noneMatch(Snapshot::old)) {
-            return List.of();
-        }
-        Set<TopicPartition> names =
-                followed.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
-        Instant lastRead = Stream.concat(Stream.of(followed), snapshots.stream().map(Snapshot::value))
-                .flatMap(each -> each.partitions().stream())
-                .map(PartitionOffsets::readAt)
-                .max(Instant::compareTo)
-                .orElse(Instant.EPOCH);
-        Instant deleted = tracker.deletedAt(group).orElse(Instant.EPOCH);
-        return snapshots.stream()
-                .filter(each -> each.old()
-                        && timeOf(each).isAfter(deleted)
-                        && timeOf(each).plus(TAKEOVER).isAfter(lastRead))
-                .map(each -> new Snapshot<>(
-                        each.value().only(partition -> !names.contains(partition.name())), each.age(), true))
-                .filter(each -> !each.value().partitions().isEmpty())
-                .toList();
-    }
-
-    private Instant timeOf(Snapshot<GroupOffsets> snapshot) {
-        return clock.instant().minus(snapshot.age());
+    private OffsetSources sources(String group) {
+        Instant deletedAt = tracker.deletedAt(group).orElse(Instant.MIN);
+        List<GroupFacts> others = new ArrayList<>();
+        List<GroupFacts> gone = new ArrayList<>();
+        shared.snapshots(group)
+                .forEach(each -> (each.old() ? gone : others).add(each.value().seenAfter(deletedAt)));
+        sharedByOlder
+                .snapshots(group)
+                .forEach(each -> (each.old() ? gone : others)
+                        .add(ReleasedOffsets.factsOf(each.value()).seenAfter(deletedAt)));
+        return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
     }
 
     /** Returns whether a group has been deleted or has expired, and has not been used since. */
     public boolean isDeleted(String group) {
-        return tracker.deletedAt(group).isPresent() && shared.current(group).isEmpty();
+        return tracker.deletedAt(group).isPresent()
+                && sources(group).merged().partitions().stream()
+                        .noneMatch(each -> each.committed() >= 0 || each.fetch().isPresent());
     }
 
-    /** Lets time pass. Called before each diagnosis. */
-    public void tick() {
-        ticker.run();
+    /** Like {@link #find}, but also remembers the result, and notes what the brokers must be asked. */
+    public GroupOffsets update(Application known, Optional<GroupFacts> polled) {
+        if (polled.isPresent()) {
+            return advance(known, polled.get()).offsets();
+        }
+        String name = known.name();
+        OffsetSources sources = sources(name);
+        GroupProgress.Result result = advance(known, sources.merged());
+        if (result.isDeleted()) {
+            tracker.deleted(name);
+        } else if (fleet.follows(name)) {
+            questions.put(name, result.questions().apply(sources));
+            forgetUnneeded(name, result.offsets(), sources);
+        }
+        return result.offsets();
     }
 
-    /**
-     * Looks once for the stored groups that had stopped before this proxy started. A sidecar leaves that to others.
-     *
-     * @param known the groups that this proxy or another one already follows
-     */
+    private GroupProgress.Result advance(Application known, GroupFacts facts) {
+        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupProgress last = progress.use(known.name());
+        GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
+        int before = next.size();
+        GroupProgress.Result result = next.update(group, mode, maxPartitions);
+        if (next.size() == 0 && !group.hasMembers()) {
+            progress.remove(known.name());
+        } else if (last == null || next.size() != before) {
+            progress.put(known.name(), next);
+        }
+        return result;
+    }
+
+    /** Drops this proxy's facts about partitions that the group no longer reads, or that another proxy has taken over. */
+    private void forgetUnneeded(String group, GroupOffsets offsets, OffsetSources sources) {
+        Set<TopicPartition> read =
+                offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
+        // They must outlast the older facts of other proxies, which would bring such a partition back.
+        Instant unusedSince = tracker.now().wall().minus(sources.hasOthers() ? RETENTION : Patience.OFFSETS.duration());
+        tracker.forget(
+                group,
+                sources.own().stream()
+                        .filter(each -> read.contains(each.name())
+                                ? sources.isSuperseded(each)
+                                : each.lastSeen().isBefore(unusedSince))
+                        .map(PartitionFacts::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Follows the stored groups that had stopped before this proxy started, unless they are among the known ones. */
     public void recall(GroupCatalog groups, Set<String> known) {
-        Duration uptime = Duration.ofNanos(nanoTime.getAsLong() - startNanos);
-        if (hasRecalled
-                || mode == Mode.SIDECAR
-                || uptime.compareTo(RECALL_AFTER) < 0
-                || !groups.isLoaded()
-                || fleet.watchAll().isPresent()) {
-            return;
-        }
-        hasRecalled = true;
-        Instant start = clock.instant().minus(uptime);
-        tracker.recall(groups.allIds().stream()
-                .filter(id -> !known.contains(id) && !GroupRegistry.isSingleUse(id))
-                .flatMap(id -> groups.summary(id).stream())
-                .filter(each ->
-                        each.lastSeen().isBefore(start) && each.lastSeen().isAfter(start.minus(RECALLED_FOR)))
-                .sorted(Comparator.comparing(GroupSummary::lastSeen).reversed())
-                .limit(MAX_RECALLED)
-                .collect(Collectors.toMap(GroupSummary::groupId, GroupSummary::lastSeen)));
+        recall.runIfDue(groups, known);
     }
 
-    /** Settles which partitions of a group this proxy follows. */
-    public void divide(String group) {
-        List<Snapshot<GroupOffsets>> snapshots = shared.snapshots(group);
-        if (snapshots.isEmpty()
-                || fleet.mayBeOutdated(group)
-                || (mode == Mode.SIDECAR && !fleet.hasClientsHere(group))) {
-            return;
-        }
-        GroupOffsets others = GroupOffsets.of(shared.current(group));
-        tracker.yieldTo(group, others);
-        GroupOffsets followed =
-                GroupOffsets.of(List.of(others, tracker.find(group).orElse(GroupOffsets.NONE)));
-        boolean runs =
-                followed.partitions().stream().anyMatch(each -> each.member().isPresent());
-        GroupOffsets orphaned = GroupOffsets.of(
-                orphans(group, followed).stream().map(Snapshot::value).toList());
-        if (!runs && !orphaned.partitions().isEmpty()) {
-            tracker.adopt(group, orphaned.partitions());
-        }
-        snapshots.forEach(each -> tracker.inherit(group, each.value(), each.age()));
-    }
-
-    /** Adds the present numbers of an application to its history. */
-    public void record(Application application) {
-        String name = application.name();
-        LagHistory history = histories.use(name);
-        if (history == null && application.offsets().lag().isEmpty()) {
-            return;
-        }
-        LagHistory current = history == null ? new LagHistory() : history;
-        boolean grown = current.add(application, nanoTime.getAsLong());
-        if ((history == null || grown) && !histories.tryPut(name, current)) {
-            histories.remove(name);
-        }
-    }
-
-    /** Returns the last hour of a group whose lag has been known, with the latency that its clients have reported. */
-    public Optional<MetricsHistory> lastHour(String group, Optional<MetricsHistory> reported) {
-        return Optional.ofNullable(histories.get(group))
-                .map(history -> history.lastHour(reported, clock.instant(), nanoTime.getAsLong()));
+    /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
+    public void askBrokers() {
+        Map<String, OffsetQuestions> open = questions;
+        questions = new HashMap<>();
+        feature.tick(group -> !fleet.membership(group).members().isEmpty(), open);
     }
 }

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Lag;
 import java.util.OptionalDouble;
@@ -62,7 +62,7 @@ public final class Figures {
     private OptionalDouble growth() {
         return offsets.outputs().stream()
                 .filter(output -> topics.test(output.topic()))
-                .mapToDouble(GroupOffsets.Output::perSecond)
+                .mapToDouble(GroupFacts.Output::perSecond)
                 .reduce(Double::sum);
     }
 }

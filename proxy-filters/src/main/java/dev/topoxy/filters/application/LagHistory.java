@@ -1,7 +1,5 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import java.time.Duration;

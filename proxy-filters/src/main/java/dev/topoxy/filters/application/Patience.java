@@ -29,6 +29,7 @@ public enum Patience {
             Duration.ofSeconds(90),
             "An open transaction holds back a partition. Twice the usual time counts if it is longer."),
     BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
+    TREND(Duration.ofMinutes(2), "The input of an application that is behind is averaged over this time at most."),
     FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
 
     // Errors.

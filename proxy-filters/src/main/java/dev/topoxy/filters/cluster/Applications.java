@@ -3,6 +3,8 @@ package dev.topoxy.filters.cluster;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.LagHistories;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.application.TurnoverLog;
 import dev.topoxy.filters.description.store.TimelineStore;
@@ -19,7 +21,7 @@ import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Rebalance.Reason;
-import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.LiveMetrics;
@@ -66,6 +68,8 @@ public final class Applications {
     private final TrafficSource traffic;
     private final ClusterOffsets offsets;
 
+    private final LagHistories lags;
+
     /** A store may take seconds, which must not delay the diagnosis. */
     private final TaskQueue versionUpdates;
 
@@ -111,6 +115,7 @@ public final class Applications {
                 new TurnoverLog(fleet, groupsShare, runner.clock()),
                 TrafficSource.NONE,
                 offsets,
+                new LagHistories(groupsShare.part(6), runner.clock()),
                 runner.newQueue("versions-" + groups.cluster()));
         subscribe(timelines::record);
     }
@@ -127,6 +132,7 @@ public final class Applications {
             TurnoverLog turnover,
             TrafficSource traffic,
             ClusterOffsets offsets,
+            LagHistories lags,
             TaskQueue versionUpdates) {
         this.versionUpdates = versionUpdates;
         this.groups = groups;
@@ -141,6 +147,8 @@ public final class Applications {
         this.turnover = turnover;
         this.traffic = traffic;
         this.offsets = offsets;
+
+        this.lags = lags;
     }
 
     /** Returns the same applications with other sources. Their problems and listeners are kept. */
@@ -157,6 +165,7 @@ public final class Applications {
                 turnover,
                 traffic,
                 offsets,
+                lags,
                 versionUpdates);
     }
 
@@ -174,6 +183,7 @@ public final class Applications {
                 turnover,
                 seen,
                 offsets,
+                lags,
                 versionUpdates);
     }
 
@@ -219,7 +229,7 @@ public final class Applications {
         if (versionUpdates.isIdle() && groups.versions().needsUpdate()) {
             versionUpdates.execute(groups.versions()::update);
         }
-        offsets.tick();
+
         Set<String> names = new HashSet<>(metrics.groupIds());
         names.addAll(fleet.groupIds());
         names.addAll(offsets.groupIds());
@@ -233,9 +243,8 @@ public final class Applications {
         for (String name : names) {
             turnover.update(name);
             traffic.learnMembers(name);
-            offsets.divide(name);
-            Application application = application(name);
-            offsets.record(application);
+            Application application = application(name, true);
+            lags.record(application);
             if (problems.reported(name).stream().anyMatch(problem -> Standstill.hasEnded(problem, application))) {
                 turnover.settle(name);
                 diagnose(application(name), lineage);
@@ -246,6 +255,7 @@ public final class Applications {
                 working.add(name);
             }
         }
+        offsets.askBrokers();
         problems.working(working);
         timelines.save();
     }
@@ -406,22 +416,29 @@ public final class Applications {
     }
 
     private Application application(String name) {
+        return application(name, false);
+    }
+
+    /** Returns a snapshot. That of a diagnosis also adds the present offsets to their history. */
+    private Application application(String name, boolean forDiagnosis) {
         Optional<MetricsHistory> reported = metrics.history(name);
         Optional<DiscoveredGroup> discovered = discovered().find(name);
-        return Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
+        Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
                 .observed(fleet.observed(name))
                 .membership(discovered
                         .map(DiscoveredGroup::membership)
                         .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)))
                 .reported(metrics.current(name))
-                .history(offsets.lastHour(name, reported).or(() -> reported))
+                .history(lags.lastHour(name, reported).or(() -> reported))
                 .deployment(groups.deployment(name))
                 .topology(groups.topologyState(name))
-                .offsets(discovered.isPresent() ? discovered().offsets(name) : offsets.find(name))
                 .turnover(turnover.of(name))
                 .topicUse(traffic.topicUse(name))
                 .errors(traffic.errors(name))
-                .discovered(discovered)
+                .discovered(discovered);
+        Application known = builder.build();
+        Optional<GroupFacts> polled = discovered.map(any -> discovered().offsets(name));
+        return builder.offsets(forDiagnosis ? offsets.update(known, polled) : offsets.find(known, polled))
                 .build();
     }
 

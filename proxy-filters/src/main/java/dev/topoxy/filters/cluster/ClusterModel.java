@@ -56,6 +56,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final Traffic traffic;
     private final OffsetFeature offsets;
     private final Fleet fleet;
+    private final TrafficSource seen;
     private final TopologyWatcher topologies;
     private final RollingDeployments deployments;
     private final Feature observers;
@@ -83,11 +84,12 @@ public final class ClusterModel implements Feature, AutoCloseable {
         groups = new GroupRegistry(share, clock::nanoTime, clock);
         traffic = new Traffic(share, clock::nanoTime, clock);
         groups.subscribe(traffic::record);
-        offsets = new OffsetFeature(setup.cluster(), groups, traffic, queries, share, runner);
+        offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
         fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
         if (setup.ownApplicationsOnly()) {
             fleet.showOwnGroupsOnly();
         }
+        seen = TrafficSource.sharing(traffic, fleet);
         topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
@@ -222,17 +224,16 @@ public final class ClusterModel implements Feature, AutoCloseable {
                                 fleet,
                                 live,
                                 new ClusterOffsets(
-                                        offsets.tracker(),
-                                        offsets::tick,
+                                        offsets,
                                         fleet,
+                                        seen,
                                         setup.mode(),
-                                        setup.groupsShare().part(6),
-                                        clock::nanoTime,
+                                        setup.groupsShare().part(3),
                                         clock),
                                 setup.groupsShare(),
                                 setup.telemetryShare(),
                                 runner)
-                        .with(TrafficSource.sharing(traffic, fleet)));
+                        .with(seen));
     }
 
     @Override

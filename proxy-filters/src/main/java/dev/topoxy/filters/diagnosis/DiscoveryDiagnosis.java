@@ -2,10 +2,10 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,9 +44,9 @@ final class DiscoveryDiagnosis {
         List<Backlog> backlogs = application.offsets().partitions().stream()
                 .flatMap(partition -> partition.backlog().stream())
                 .toList();
-        // A single offset may be the marker of a transaction.
+
         if (!isStopped(group)
-                || backlogs.stream().noneMatch(backlog -> backlog.records() > 1)
+                || backlogs.stream().noneMatch(Backlog::holdsRecords)
                 || GroupRegistry.isSingleUse(application.name())) {
             return Optional.empty();
         }

@@ -1,15 +1,18 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.PartitionOffsets.Blockage;
+import dev.topoxy.filters.application.PartitionOffsets.OpenTransaction;
+import dev.topoxy.filters.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.application.PartitionState;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
-import dev.topoxy.filters.offset.PartitionOffsets.Blockage;
-import dev.topoxy.filters.offset.PartitionOffsets.Loss;
-import dev.topoxy.filters.offset.PartitionOffsets.OpenTransaction;
-import dev.topoxy.filters.offset.PartitionOffsets.Trend;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.offset.PartitionFacts.Loss;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,26 +26,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds, from offsets, records that wait too long for a running application, and records that it has lost. */
+/** Finds, from offsets, partitions whose records wait too long in a running application, and records that it has lost. */
 final class LagDiagnosis {
-
-    /** Time for which records must be overdue. Shorter peaks of the input are no problem. */
-    private static final Duration BEHIND = Duration.ofSeconds(45);
 
     /** Overdue records that are always acceptable. */
     private static final int FEW = 20;
-
-    /** Factor by which the input must exceed the progress, so that it is no noise. */
-    private static final double FASTER = 1.05;
-
-    /** A wait that is a problem even if it does not grow, unless the progress exceeds the input by {@link #FASTER}. */
-    private static final Duration LONG_WAIT = Duration.ofMinutes(5);
-
-    /** Time for which a loss is reported at least, so that each proxy and reader can notice it. */
-    private static final Duration LOSS_NOTICED = Duration.ofSeconds(20);
-
-    /** Time for which it is reported while more can be lost. By default, brokers delete records every five minutes. */
-    static final Duration LOSS_SHOWN = Duration.ofSeconds(330);
 
     /** Part of the lag that counts as nearly all. */
     private static final double NEARLY_ALL = 0.8;
@@ -61,6 +49,7 @@ final class LagDiagnosis {
         LagDiagnosis diagnosis = new LagDiagnosis(application);
         diagnosis.findLosses();
         if (application.hasLiveMembers()) {
+            diagnosis.findSilentMembers();
             diagnosis.findOpenTransactions();
             diagnosis.findBlockedMembers();
             diagnosis.findSlowMembers();
@@ -76,7 +65,7 @@ final class LagDiagnosis {
     }
 
     private void findLosses() {
-        Instant recently = application.time().minus(LOSS_SHOWN);
+        Instant recently = application.time().minus(Patience.LOSS_SHOWN.duration());
         grouped(
                         each -> each.loss()
                                 .map(Loss::noticedAt)
@@ -97,7 +86,7 @@ final class LagDiagnosis {
                         .allMatch(each -> each.backlog()
                                 .filter(backlog -> backlog.overdue() == 0)
                                 .isPresent());
-        if (hasCaughtUp && !noticed.plus(LOSS_NOTICED).isAfter(application.time())) {
+        if (hasCaughtUp && Patience.EVENT_SHOWN.hasPassed(noticed, application.time())) {
             return;
         }
         long records = partitions.stream()
@@ -128,7 +117,7 @@ final class LagDiagnosis {
     }
 
     private void findOpenTransactions() {
-        grouped(each -> each.openTransaction().isPresent(), PartitionOffsets::topic)
+        grouped(each -> each.state() == PartitionState.HELD, PartitionOffsets::topic)
                 .forEach(this::addOpenTransaction);
     }
 
@@ -154,9 +143,48 @@ final class LagDiagnosis {
         problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
     }
 
+    /** Nobody takes over the partitions of a silent member until its session ends, which may take many minutes. */
+    private void findSilentMembers() {
+        Map<String, Member> missed = application.membership().members().stream()
+                .filter(member ->
+                        Patience.RESTART.isOverAfter(application.observed().since(member.lastSeen())))
+                .collect(Collectors.toMap(Member::id, member -> member, (one, other) -> one));
+        List<PartitionOffsets> unattended = offsets.in(PartitionState.UNATTENDED).stream()
+                .filter(each -> each.member().filter(missed::containsKey).isPresent())
+                .filter(each -> each.backlog().map(Backlog::holdsRecords).orElse(true))
+                .toList();
+        if (unattended.isEmpty()) {
+            return;
+        }
+        List<Member> silent = unattended.stream()
+                .flatMap(each -> each.member().stream())
+                .map(missed::get)
+                .toList();
+        Instant since = silent.stream()
+                .map(Member::lastSeen)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        PartitionOffsets first = unattended.get(0);
+        problems.add(Problem.of(
+                        Kind.NO_PROGRESS,
+                        "silent",
+                        "Nobody reads " + unattended.size() + " of "
+                                + HumanReadable.plural(offsets.partitions().size(), "partition"),
+                        HumanReadable.names(silent.stream()
+                                        .map(Member::instance)
+                                        .distinct()
+                                        .toList()) + " sent no heartbeat for "
+                                + HumanReadable.duration(Duration.between(since, application.time())) + ". "
+                                + (first.backlog().isPresent() ? waiting(lag(unattended)) + ". " : "")
+                                + "The others only take over after session.timeout.ms. Start the instance again, or remove its members from the group.",
+                        since)
+                .inTopic(first.topic())
+                .inPartition(OptionalInt.of(first.partition()))
+                .atMember(first.member()));
+    }
+
     private void findBlockedMembers() {
-        List<PartitionOffsets> blocked = offsets.partitions().stream()
-                .filter(each -> each.blockage().isPresent())
+        List<PartitionOffsets> blocked = offsets.in(PartitionState.BLOCKED).stream()
                 .sorted(Comparator.comparing((PartitionOffsets each) ->
                                 each.blockage().orElseThrow().age())
                         .reversed())
@@ -195,7 +223,8 @@ final class LagDiagnosis {
     /** A member may work off one partition after another, so its partitions only count together. */
     private void findSlowMembers() {
         List<PartitionOffsets> behind = grouped(
-                        each -> each.trend().isPresent() && each.backlog().isPresent(),
+                        each -> each.state() == PartitionState.BEHIND
+                                && each.trend().isPresent(),
                         each -> each.member().orElse(""))
                 .values()
                 .stream()
@@ -211,36 +240,25 @@ final class LagDiagnosis {
     }
 
     private static boolean isFallingBehind(List<PartitionOffsets> partitions) {
-        Trend trend = trend(partitions);
+        Trend trend = Trend.sum(partitions).orElseThrow();
         long overdue = partitions.stream()
                 .flatMap(each -> each.backlog().stream())
                 .mapToLong(Backlog::overdue)
                 .sum();
-        if (trend.behind().compareTo(BEHIND) < 0 || overdue < FEW) {
-            return false;
-        }
-        boolean isLong = trend.behind().compareTo(LONG_WAIT) >= 0
-                && overdue >= trend.consumedPerSecond() * LONG_WAIT.toSeconds();
-        return trend.arrivingPerSecond() > trend.consumedPerSecond() * (isLong ? 1 / FASTER : FASTER);
-    }
-
-    private static Trend trend(List<PartitionOffsets> partitions) {
-        List<Trend> trends =
-                partitions.stream().flatMap(each -> each.trend().stream()).toList();
-        return new Trend(
-                trends.stream()
-                        .map(Trend::behind)
-                        .max(Comparator.naturalOrder())
-                        .orElseThrow(),
-                trends.stream().mapToDouble(Trend::arrivingPerSecond).sum(),
-                trends.stream().mapToDouble(Trend::consumedPerSecond).sum());
+        boolean isFarBehind = Patience.FAR_BEHIND.isOverAfter(trend.behind())
+                && overdue
+                        >= trend.consumedPerSecond()
+                                * Patience.FAR_BEHIND.duration().toSeconds();
+        return overdue >= FEW
+                && Patience.BEHIND.isOverAfter(trend.behind())
+                && (isFarBehind ? !trend.shrinks() : trend.grows());
     }
 
     private void addFallingBehind(List<PartitionOffsets> behind) {
         String topic = behind.get(0).topic();
         GroupOffsets inTopic = offsets.only(each -> each.topic().equals(topic));
         long records = lag(inTopic.partitions());
-        Trend trend = trend(behind);
+        Trend trend = Trend.sum(behind).orElseThrow();
         int total = inTopic.partitions().size();
         String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
         String text = waiting(records)
@@ -295,6 +313,8 @@ final class LagDiagnosis {
     }
 
     private static String rate(double perSecond) {
-        return perSecond < 10 ? String.valueOf(Math.round(perSecond * 10) / 10.0) : HumanReadable.count(perSecond);
+        return Math.round(perSecond * 10) < 100
+                ? String.valueOf(Math.round(perSecond * 10) / 10.0)
+                : HumanReadable.count(perSecond);
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.diagnosis;
 
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> losses, Instant time) {
                 ended.add(entry);
             }
         }
-        ended.removeIf(loss -> Duration.between(loss.last, now).abs().compareTo(LagDiagnosis.LOSS_SHOWN) > 0);
+        ended.removeIf(loss -> Duration.between(loss.last, now).abs().compareTo(Patience.LOSS_SHOWN.duration()) > 0);
         return new ProblemHistory(next, ended, now);
     }
 

@@ -2,8 +2,8 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.offset.PartitionOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,7 +1,10 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.application.Turnover.Run;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -11,9 +14,6 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Interruption;
 import dev.topoxy.filters.group.Trigger;
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets;
-import dev.topoxy.filters.offset.PartitionOffsets.Backlog;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import java.time.Duration;
 import java.time.Instant;
@@ -159,12 +159,11 @@ final class StopDiagnosis {
 
     /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
     private Optional<String> waiting() {
-        // In a partition that no proxy has seen being read, a single offset may be the marker of a transaction.
-        long markers = lastSignOfLife().isEmpty() ? 1 : 0;
+
         // Members that do not use a proxy would commit them in this time.
         if (backlogs()
                 .anyMatch(backlog ->
-                        backlog.records() > markers && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
+                        backlog.holdsRecords() && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
             long records = backlogs().mapToLong(Backlog::records).sum();
             return Optional.of((offsets.lag().isPresent() ? "" : "At least ")
                     + HumanReadable.plural(records, "record")

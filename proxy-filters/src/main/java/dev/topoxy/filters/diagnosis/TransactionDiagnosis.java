@@ -2,7 +2,7 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.Transactions;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.topoxy.filters.discovery;
 
-import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.GroupFacts;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,8 +20,8 @@ public interface DiscoveredGroups {
         }
 
         @Override
-        public GroupOffsets offsets(String groupId) {
-            return GroupOffsets.NONE;
+        public GroupFacts offsets(String groupId) {
+            return GroupFacts.NONE;
         }
 
         @Override
@@ -36,7 +36,7 @@ public interface DiscoveredGroups {
     /** Returns an application, unless proxies know it better. */
     Optional<DiscoveredGroup> find(String groupId);
 
-    GroupOffsets offsets(String groupId);
+    GroupFacts offsets(String groupId);
 
     /** Returns why applications may be missing, each with its fix. Names no group. */
     List<String> gaps();

@@ -5,7 +5,7 @@ import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.offset.BrokerQueries;
-import dev.topoxy.filters.offset.GroupOffsets;
+import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.PolledOffsets;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
@@ -172,7 +172,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     }
 
     @Override
-    public GroupOffsets offsets(String groupId) {
+    public GroupFacts offsets(String groupId) {
         return scan.offsets().find(groupId);
     }
 

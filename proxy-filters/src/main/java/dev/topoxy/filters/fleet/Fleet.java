@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -97,6 +98,22 @@ public final class Fleet {
     public <T extends Record> Shared<T> share(String name, Class<T> type, Shared.Source<T> source) {
         sections.register(name, type, source);
         return new Shared<>(name, type, this);
+    }
+
+    /**
+     * Keeps sending a section that another one has replaced, for proxies that only know the older one.
+     *
+     * @return what those proxies send
+     */
+    public <T extends Record> Shared<T> shareWithOlder(
+            String name, Class<T> type, Shared<?> successor, Function<String, Optional<T>> snapshot) {
+        sections.registerReplaced(name, type, successor.name(), snapshot);
+        return new Shared<>(name, type, this);
+    }
+
+    /** Returns whether this proxy exchanges summaries with others. */
+    public boolean isShared() {
+        return coverage.isPresent();
     }
 
     /** Returns the groups whose members use this proxy. */

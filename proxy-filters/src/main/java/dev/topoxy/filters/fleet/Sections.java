@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * The named records at the end of a summary, and the features that provide them. They follow the time of the sender's
@@ -23,17 +26,28 @@ final class Sections {
     /** Limit for times in the future, such as deadlines. */
     private static final Duration MAX_FUTURE = Duration.ofDays(365);
 
-    private record Section(Class<? extends Record> type, Shared.Source<? extends Record> source) {}
+    /** A section. One with a successor is only sent beside that, and only read without it. */
+    private record Section(
+            Class<? extends Record> type, Shared.Source<? extends Record> source, Optional<String> successor) {}
 
     private final Map<String, Section> sections = new ConcurrentHashMap<>();
 
     <T extends Record> void register(String name, Class<T> type, Shared.Source<T> source) {
-        RecordCodec.check(type);
+        register(name, new Section(type, source, Optional.empty()));
+    }
+
+    <T extends Record> void registerReplaced(
+            String name, Class<T> type, String successor, Function<String, Optional<T>> snapshot) {
+        register(name, new Section(type, new Shared.Source<>(List::of, snapshot), Optional.of(successor)));
+    }
+
+    private void register(String name, Section section) {
+        RecordCodec.check(section.type());
         Section known = sections.get(name);
-        if (name.equals(MEMBERSHIP) || (known != null && known.type() != type)) {
+        if (name.equals(MEMBERSHIP) || (known != null && known.type() != section.type())) {
             throw new IllegalArgumentException("Another feature shares a section with the name " + name);
         }
-        sections.put(name, new Section(type, source));
+        sections.put(name, section);
     }
 
     /** Returns the groups for which a feature of this proxy may have a snapshot, in a new set. */
@@ -47,6 +61,7 @@ final class Sections {
     /** Returns whether a feature lists the group and has a snapshot of it. */
     boolean hasGroup(String groupId) {
         return sections.values().stream()
+                .filter(section -> section.successor().isEmpty())
                 .map(Section::source)
                 .anyMatch(source -> source.snapshot().apply(groupId).isPresent()
                         && source.groupIds().get().contains(groupId));
@@ -55,9 +70,21 @@ final class Sections {
     /** Returns this proxy's snapshots of a group by the names of their sections. */
     Map<String, Record> snapshots(String groupId) {
         Map<String, Record> snapshots = new TreeMap<>();
-        sections.forEach((name, section) ->
-                section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot)));
+        sections.forEach((name, section) -> {
+            if (section.successor().isEmpty()) {
+                addSnapshot(snapshots, name, section, groupId);
+            }
+        });
+        sections.forEach((name, section) -> {
+            if (section.successor().filter(snapshots::containsKey).isPresent()) {
+                addSnapshot(snapshots, name, section, groupId);
+            }
+        });
         return snapshots;
+    }
+
+    private static void addSnapshot(Map<String, Record> snapshots, String name, Section section, String groupId) {
+        section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot));
     }
 
     static void write(Map<String, Record> snapshots, Instant now, MessageOutput out) throws IOException {
@@ -75,8 +102,11 @@ final class Sections {
         RecordCodec codec = new RecordCodec(time -> localTime(time, sent, now));
         if (in.readValue() instanceof Map<?, ?> plain) {
             codec.read(plain.get(MEMBERSHIP), Membership.class).ifPresent(read -> snapshots.put(MEMBERSHIP, read));
-            sections.forEach((name, section) ->
-                    codec.read(plain.get(name), section.type()).ifPresent(read -> snapshots.put(name, read)));
+            sections.forEach((name, section) -> {
+                if (section.successor().filter(plain::containsKey).isEmpty()) {
+                    codec.read(plain.get(name), section.type()).ifPresent(read -> snapshots.put(name, read));
+                }
+            });
         }
         return snapshots;
     }

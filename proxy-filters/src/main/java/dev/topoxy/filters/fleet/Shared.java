@@ -41,6 +41,10 @@ public final class Shared<T extends Record> {
         this.fleet = fleet;
     }
 
+    String name() {
+        return name;
+    }
+
     /** Returns the last snapshot of each other proxy, oldest first. Old ones stay for an hour. */
     public List<Snapshot<T>> snapshots(String groupId) {
         return fleet.snapshots(groupId, name, type);

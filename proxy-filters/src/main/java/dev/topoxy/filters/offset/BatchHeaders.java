@@ -67,6 +67,11 @@ final class BatchHeaders {
         plainBatches = 0;
     }
 
+    /** Returns whether the rest of the partition's batches was skipped, and counts as records. */
+    boolean hasSkippedRest() {
+        return skip > Integer.MAX_VALUE;
+    }
+
     /** Adds a transaction that the broker has listed as aborted. It only lists them for {@code read_committed}. */
     void aborted(long producerId, long firstOffset) {
         if (abortedEnd == aborted.length && abortedEnd < 2 * MAX_ABORTED) {

@@ -176,6 +176,7 @@ final class FetchObserver implements FieldObserver {
     public void elementEnded(Field array, Exchange exchange) {
         if (array == PARTITIONS) {
             fetchedFrom(-1);
+            endPartition();
         } else if (array == WANTED) {
             request((int) exchange.number(WANTED_NUMBER), exchange.number(WANTED_OFFSET));
         } else if (array == FORGOTTEN) {
@@ -238,11 +239,12 @@ final class FetchObserver implements FieldObserver {
                 }
                 return;
             }
-            lacksOffset = known == null || !known.hasPosition();
-            partition = known == null ? group.addFetched(returned.name, number) : known;
+            lacksOffset = known == null || !known.fetch().hasOffset();
+            partition = known == null ? group.add(returned.name, number) : known;
             if (partition != null) {
                 group.readsCommitted(readsCommitted(exchange));
-                partition.endsAt(exchange.number(END), group.readsCommitted() ? exchange.number(LAST_STABLE) : -1, now);
+                partition.endsAt(
+                        exchange.number(END), readsCommitted(exchange) ? exchange.number(LAST_STABLE) : -1, now);
                 partition.served(exchange.has(START) ? exchange.number(START) : -1, now);
             }
         }
@@ -266,7 +268,16 @@ final class FetchObserver implements FieldObserver {
         TrackedOffsets group = returned.group;
         if (group != null && partition != null) {
             synchronized (group) {
-                partition.batch(from, to, delivered);
+                partition.fetch().batch(from, to, delivered);
+            }
+        }
+    }
+
+    private void endPartition() {
+        TrackedOffsets group = returned.group;
+        if (group != null && partition != null && batches != null && batches.hasSkippedRest()) {
+            synchronized (group) {
+                partition.fetch().mayHaveRecordsTo(partition.readableEnd());
             }
         }
     }
@@ -276,7 +287,7 @@ final class FetchObserver implements FieldObserver {
         TrackedOffsets group = returned.group;
         if (lacksOffset && group != null && partition != null) {
             synchronized (group) {
-                long from = offset < 0 ? partition.log().readableEnd() : offset;
+                long from = offset < 0 ? partition.readableEnd() : offset;
                 group.fetch(partition, from, connection.client().id(), session, now);
             }
         }
@@ -292,12 +303,11 @@ final class FetchObserver implements FieldObserver {
             return false;
         }
         synchronized (group) {
-            TrackedPartition added = group.addFetched(topic.name, fetched.partition());
-            if (added != null && !added.reader().isFetching(now)) {
+            TrackedPartition added = group.add(topic.name, fetched.partition());
+            if (added != null && added.fetch().fetchedAt() < firstFetchAt) {
                 group.readsCommitted(readsCommitted);
                 added.endsAt(fetched.end(), readsCommitted ? fetched.lastStable() : -1, now);
-                group.fetch(
-                        added, added.log().readableEnd(), connection.client().id(), session, now);
+                group.fetch(added, added.readableEnd(), connection.client().id(), session, now);
             }
         }
         return true;

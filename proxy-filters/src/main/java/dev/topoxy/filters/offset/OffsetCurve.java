@@ -6,7 +6,7 @@ import java.util.OptionalDouble;
  * An offset over time, as a line through a few points. When it is full, it drops the point that changes its shape least,
  * so it keeps the corners of bursts and covers any time. Times are in milliseconds. Not thread-safe.
  */
-final class OffsetCurve {
+public final class OffsetCurve {
 
     private static final int POINTS = 8;
 
@@ -17,8 +17,16 @@ final class OffsetCurve {
     private final long[] offsets = new long[POINTS];
     private int size;
 
+    public OffsetCurve copy() {
+        OffsetCurve copy = new OffsetCurve();
+        System.arraycopy(times, 0, copy.times, 0, size);
+        System.arraycopy(offsets, 0, copy.offsets, 0, size);
+        copy.size = size;
+        return copy;
+    }
+
     /** Adds a point, unless it is older than the last one. A lower offset replaces all higher ones. */
-    void add(long time, long offset) {
+    public void add(long time, long offset) {
         if (size > 0 && time < times[size - 1]) {
             return;
         }
@@ -55,23 +63,23 @@ final class OffsetCurve {
     }
 
     /** Drops the points that are only needed for earlier times. */
-    void forgetBefore(long time) {
+    public void forgetBefore(long time) {
         while (size > 1 && times[1] <= time) {
             remove(0);
         }
     }
 
-    void clear() {
+    public void clear() {
         size = 0;
     }
 
     /** Returns the time of the last point, or {@link Uptime#NEVER}. */
-    long lastTime() {
+    public long lastTime() {
         return size == 0 ? Uptime.NEVER : times[size - 1];
     }
 
     /** Returns the offset at a time, or 0 without points. The line is level before the first and after the last one. */
-    double at(long time) {
+    public double at(long time) {
         for (int i = 0; i < size; i++) {
             if (times[i] >= time) {
                 return i == 0 ? offsets[0] : between(time, times[i - 1], times[i], offsets[i - 1], offsets[i]);
@@ -81,7 +89,7 @@ final class OffsetCurve {
     }
 
     /** Returns when the line rose above an offset: at its first point at the earliest, and {@code now} if it has not. */
-    long timeAbove(long offset, long now) {
+    public long timeAbove(long offset, long now) {
         for (int i = 0; i < size; i++) {
             if (offsets[i] > offset) {
                 return i == 0
@@ -97,7 +105,7 @@ final class OffsetCurve {
     }
 
     /** Returns the average growth per second during the window that ends at a time, as far as the line reaches back. */
-    OptionalDouble perSecond(long window, long until) {
+    public OptionalDouble perSecond(long window, long until) {
         long from = size == 0 ? until : Math.max(times[0], until - window);
         return until - from < MIN_SPAN_MS
                 ? OptionalDouble.empty()

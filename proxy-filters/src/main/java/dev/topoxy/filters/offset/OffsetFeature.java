@@ -6,8 +6,6 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -16,7 +14,9 @@ import dev.topoxy.filters.traffic.Traffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /** Feeds the {@link OffsetTracker} of a cluster from the traffic and from Topoxy's own queries. Thread-safe. */
@@ -26,7 +26,7 @@ public final class OffsetFeature implements Feature, AutoCloseable {
             new RateLimitedLog(LoggerFactory.getLogger(OffsetFeature.class), Duration.ofHours(1));
 
     private final String cluster;
-    private final GroupRegistry groups;
+
     private final Traffic traffic;
     private final OffsetTracker tracker;
     private final PendingCommits pending;
@@ -35,15 +35,10 @@ public final class OffsetFeature implements Feature, AutoCloseable {
     private final BrokerQueries queries;
     private final TaskQueue asker;
 
-    public OffsetFeature(
-            String cluster,
-            GroupRegistry groups,
-            Traffic traffic,
-            BrokerQueries queries,
-            HeapShare share,
-            TaskRunner runner) {
+    public OffsetFeature(String cluster, Traffic traffic, BrokerQueries queries, HeapShare share, TaskRunner runner) {
+
         this.cluster = cluster;
-        this.groups = groups;
+
         this.traffic = traffic;
         this.queries = queries;
         asker = runner.newQueue("queries-" + cluster);
@@ -54,7 +49,6 @@ public final class OffsetFeature implements Feature, AutoCloseable {
         tracker = new OffsetTracker(part, queries::whyUnavailable, nanoTime, clock);
         pending = new PendingCommits(part.part(4), nanoTime);
         early = new EarlyFetches(part.part(8), nanoTime);
-        groups.subscribe(tracker::record);
     }
 
     public OffsetTracker tracker() {
@@ -76,14 +70,16 @@ public final class OffsetFeature implements Feature, AutoCloseable {
         return observers;
     }
 
-    /** Lets time pass, and starts a round of queries if one is needed. One thread calls this every five seconds. */
-    public void tick() {
-
-        tracker.tick(
-                groups.groupIds(),
-                id -> groups.membership(id).map(Membership::members).orElse(List.of()));
+    /**
+     * Lets time pass, and starts a round of queries if there are questions. One thread calls this every five seconds.
+     *
+     * @param hasMembers returns whether a group has members at any proxy
+     * @param questions by group. Those that find no room in the round must be repeated.
+     */
+    public void tick(Predicate<String> hasMembers, Map<String, OffsetQuestions> questions) {
+        tracker.tick(hasMembers);
         QueryRound round = new QueryRound(tracker, queries, traffic.transactions());
-        if (asker.isIdle() && (round.chooseGroups() || queries.isConnected())) {
+        if (asker.isIdle() && (round.choose(questions) || queries.isConnected())) {
             asker.execute(() -> ask(round));
         }
     }

@@ -142,10 +142,12 @@ final class OffsetObservers {
                             name, each.partitionIndex(), each.committedOffset(), each.committedMetadata())));
         }
         if (!accepted.isEmpty()) {
+            List<CommittedOffset> offered = only(accepted, offsets);
             pending.add(
                     new Producer(request.transactionalId(), request.producerId(), request.producerEpoch()),
                     new Committer(request.groupId(), request.memberId()),
-                    only(accepted, offsets));
+                    offered);
+            tracker.offered(request.groupId(), offered);
         }
     }
 
@@ -163,6 +165,8 @@ final class OffsetObservers {
             if (request.committed()) {
                 offsets.forEach(
                         (committer, each) -> tracker.committed(committer.groupId(), committer.memberId(), each));
+            } else {
+                offsets.forEach((committer, each) -> tracker.aborted(committer.groupId(), each));
             }
         }
     }
@@ -222,7 +226,7 @@ final class OffsetObservers {
                             TrackedPartition partition =
                                     each.errorCode() == OK ? group.find(topic.name(), each.partitionIndex()) : null;
                             if (partition != null && starts.contains(partition.name())) {
-                                partition.startsAt(each.offset(), now);
+                                partition.startsAt(each.offset());
                             } else if (partition != null && ends.contains(partition.name())) {
                                 partition.endsAt(each.offset(), -1, now);
                             }
@@ -244,7 +248,7 @@ final class OffsetObservers {
                 .forEach(topic -> topic.partitions().stream()
                         .filter(each -> response.errorCode() == OK && each.errorCode() == OK)
                         .forEach(each -> deleted.add(new TopicPartition(topic.name(), each.partitionIndex()))));
-        tracker.changeIfKnown(request.groupId(), group -> group.removeIf(each -> deleted.contains(each.name())));
+        tracker.changeIfKnown(request.groupId(), group -> group.remove(deleted));
     }
 
     private void deleteGroups(DeleteGroupsRequestData request, DeleteGroupsResponseData response) {

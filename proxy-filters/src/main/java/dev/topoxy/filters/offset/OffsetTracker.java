@@ -2,32 +2,29 @@ package dev.topoxy.filters.offset;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.group.Member;
-import dev.topoxy.filters.group.MemberEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of the groups that read through this proxy, or did so last. A group stays until the brokers no longer
- * have its offsets. Thread-safe; no method blocks.
+ * What this proxy has seen of the offsets of groups, in their traffic and in the answers to its own queries. It draws no
+ * conclusions. Thread-safe; no method blocks.
  */
 public final class OffsetTracker {
-
-    /** Time between two calls of {@link #tick}. */
-    static final long TICK_MS = 5_000;
 
     /** The default of {@code offsets.retention.minutes}, for groups about which the brokers cannot be asked. */
     private static final Duration EXPIRY = Duration.ofDays(7);
@@ -48,7 +45,7 @@ public final class OffsetTracker {
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final long startNanos;
-    private long lastTick;
+    private final long id = ThreadLocalRandom.current().nextLong();
 
     /**
      * Creates a tracker without groups.
@@ -74,11 +71,15 @@ public final class OffsetTracker {
                 .toList();
     }
 
-    /** Returns what this proxy itself knows about a group. */
-    public Optional<GroupOffsets> find(String groupId) {
+    /** Returns what this proxy itself has seen of a group. */
+    public Optional<GroupFacts> find(String groupId) {
         Optional<String> why = whyNoQueries();
-        return read(groupId, group -> group.view(why, now()))
-                .filter(offsets -> !offsets.partitions().isEmpty());
+        return read(groupId, group -> group.facts(id, why, now()));
+    }
+
+    /** Returns the facts of a group that this proxy has not seen. */
+    public GroupFacts nothingSeen() {
+        return new GroupFacts(id, List.of(), List.of(), false, false, Optional.empty(), false, whyNoQueries());
     }
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
@@ -87,39 +88,18 @@ public final class OffsetTracker {
     }
 
     /** Returns why the brokers cannot be asked, and how to change that. */
-    public Optional<String> whyNoQueries() {
+    private Optional<String> whyNoQueries() {
         return whyNoQueries.get();
     }
 
-    /** Returns when a group was found to be deleted or expired, unless it has been seen again. */
+    /** Returns when a group was last found to be deleted or expired. */
     public Optional<Instant> deletedAt(String groupId) {
         return Optional.ofNullable(deletions.get(groupId)).map(now()::toInstant);
     }
 
-    /** Stops following the partitions that another proxy has seen more recently. */
-    public void yieldTo(String groupId, GroupOffsets others) {
-        changeIfKnown(groupId, group -> group.yieldTo(others, now()));
-    }
-
-    /** Learns from another proxy's snapshot since when offsets have stood still. */
-    public void inherit(String groupId, GroupOffsets other, Duration age) {
-        changeIfKnown(groupId, group -> group.inherit(other, age, now()));
-    }
-
-    /** Follows the partitions of a proxy that is gone. If several proxies do so, all but one yield. */
-    public void adopt(String groupId, List<PartitionOffsets> partitions) {
-        Uptime now = now();
-        long rank = ThreadLocalRandom.current().nextLong(1_000, 60_000);
-        change(groupId, group -> {
-            for (PartitionOffsets each : partitions) {
-                boolean isNew = group.find(each.topic(), each.partition()) == null;
-                TrackedPartition partition = isNew ? group.add(each.topic(), each.partition()) : null;
-                if (partition != null) {
-                    partition.adopt(each, now.toMillis(each.readAt()) - rank, now);
-                }
-            }
-            group.expectMembers();
-        });
+    /** Drops what is known about some partitions of a group. */
+    public void forget(String groupId, Set<TopicPartition> partitions) {
+        changeIfKnown(groupId, group -> group.remove(partitions));
     }
 
     /** Follows groups that were seen at these times, if the brokers say that they have offsets and no members. */
@@ -131,19 +111,29 @@ public final class OffsetTracker {
         return stopped;
     }
 
-    /** Records that a member has left, which releases its partitions at once. */
-    void record(MemberEvent event) {
-        if (event instanceof MemberEvent.Left) {
-            changeIfKnown(
-                    event.origin().groupId(), group -> group.left(event.origin().memberId(), millis()));
-        }
-    }
-
     /** Records offsets that the broker has committed. */
     void committed(String groupId, String memberId, List<CommittedOffset> offsets) {
         if (!offsets.isEmpty()) {
-            change(groupId, group -> group.commit(offsets, memberId, now()));
+            change(groupId, group -> group.commit(offsets, memberId, millis()));
         }
+    }
+
+    /** Records offsets that the broker has accepted in a transaction, which may end at another proxy. */
+    void offered(String groupId, List<CommittedOffset> offsets) {
+        changeCommits(groupId, offsets, commit -> commit.offered(millis()));
+    }
+
+    /** Records that the transaction with these offsets was aborted. */
+    void aborted(String groupId, List<CommittedOffset> offsets) {
+        changeCommits(groupId, offsets, TrackedCommit::aborted);
+    }
+
+    private void changeCommits(String groupId, List<CommittedOffset> offsets, Consumer<TrackedCommit> change) {
+        change(
+                groupId,
+                group -> offsets.forEach(each -> group.change(
+                        new TopicPartition(each.topic(), each.partition()),
+                        partition -> change.accept(partition.commit()))));
     }
 
     /**
@@ -152,22 +142,22 @@ public final class OffsetTracker {
      * @param reader the client id, if the client is a member that is about to read these partitions
      */
     void returned(String groupId, Optional<String> reader, List<CommittedOffset> offsets) {
-        Uptime now = now();
+        long now = millis();
         change(groupId, reader.isPresent() ? add(groupId) : get(groupId), group -> {
             for (CommittedOffset each : offsets) {
                 TrackedPartition partition = reader.isPresent()
                         ? group.add(each.topic(), each.partition())
                         : group.find(each.topic(), each.partition());
                 if (partition != null) {
-                    group.brokerHas(partition, each, now.millis(), now);
-                    reader.ifPresent(clientId -> group.read(partition, clientId, now.millis()));
+                    partition.commit().named(each, now);
+                    reader.ifPresent(clientId -> group.lookedUp(partition, clientId, now));
                 }
             }
         });
     }
 
     /** Removes a group that the brokers no longer have. */
-    void deleted(String groupId) {
+    public void deleted(String groupId) {
         groups.remove(groupId);
         deletions.put(groupId, millis());
     }
@@ -175,39 +165,19 @@ public final class OffsetTracker {
     /**
      * Lets time pass. One thread calls this at regular intervals.
      *
-     * @param active groups that may have members
-     * @param members returns the members of a group that use this proxy
+     * @param hasMembers returns whether a group has members at any proxy
      */
-    void tick(Collection<String> active, Function<String, List<Member>> members) {
-        Uptime now = now();
-        // After a pause of the proxy, groups get the time to show that they were not at fault.
-        long elapsed = Math.min(now.millis() - lastTick, 2 * TICK_MS);
-        lastTick = now.millis();
-        for (String id : active) {
-            if (groups.get(id) == null && !members.apply(id).stream().allMatch(TrackedOffsets::isSpare)) {
-                change(id, group -> {});
+    void tick(Predicate<String> hasMembers) {
+        long now = millis();
+        for (String groupId : groups.keys()) {
+            boolean any = hasMembers.test(groupId);
+            changeIfKnown(groupId, group -> group.tick(any, now));
+            if (any) {
+                groups.use(groupId);
+            } else if (read(groupId, group -> group.isUnused(now)).orElse(false)) {
+                groups.remove(groupId);
             }
         }
-        for (String id : groups.keys()) {
-            List<Member> here = members.apply(id);
-            changeIfKnown(id, group -> group.tick(here, elapsed, now));
-            if (here.isEmpty()) {
-                removeIfEmpty(id);
-            } else {
-                groups.use(id);
-            }
-        }
-    }
-
-    private void removeIfEmpty(String groupId) {
-        if (read(groupId, TrackedOffsets::isEmpty).orElse(false)) {
-            groups.remove(groupId);
-        }
-    }
-
-    /** Returns all groups, including those without offsets. */
-    List<String> keys() {
-        return groups.keys();
     }
 
     /** Returns a group for callers that lock it themselves, and that call {@link #measure} afterwards. */
@@ -223,8 +193,7 @@ public final class OffsetTracker {
         if (group != null || groupId.length() > MAX_GROUP_ID_CHARS) {
             return group;
         }
-        deletions.remove(groupId);
-        return groups.compute(groupId, known -> known == null ? new TrackedOffsets(maxPartitions, millis()) : known);
+        return groups.compute(groupId, known -> known == null ? new TrackedOffsets(maxPartitions) : known);
     }
 
     /** Charges the heap share for what a group has added. */
@@ -270,7 +239,8 @@ public final class OffsetTracker {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
     }
 
-    Uptime now() {
+    /** Returns the present on the steady clock of this tracker, and on the wall clock. */
+    public Uptime now() {
         return new Uptime(millis(), clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }
 }

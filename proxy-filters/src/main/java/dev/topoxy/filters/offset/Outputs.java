@@ -1,6 +1,6 @@
 package dev.topoxy.filters.offset;
 
-import dev.topoxy.filters.offset.GroupOffsets.Output;
+import dev.topoxy.filters.offset.GroupFacts.Output;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +13,7 @@ final class Outputs {
     /** Records may be written in one go at each commit. */
     private static final long SILENT_MS = 40_000;
 
+    private static final long WINDOW_MS = 60_000;
     private static final long EXPIRY_MS = 3_600_000;
 
     private final Map<String, IntObjectHashMap<Written>> topics = new HashMap<>();
@@ -57,7 +58,7 @@ final class Outputs {
             room -= partitions.size();
             for (Written each : partitions.values()) {
                 each.growth.add(each.time, each.offset);
-                each.growth.forgetBefore(each.time - Pace.WINDOW_MS);
+                each.growth.forgetBefore(each.time - WINDOW_MS);
             }
         }
         topics.values().removeIf(Map::isEmpty);
@@ -66,7 +67,7 @@ final class Outputs {
     List<Output> view(long now) {
         List<Output> outputs = new ArrayList<>();
         topics.forEach((topic, partitions) -> partitions.forEach((partition, each) -> each.growth
-                .perSecond(Pace.WINDOW_MS, Math.max(each.growth.lastTime(), now - SILENT_MS))
+                .perSecond(WINDOW_MS, Math.max(each.growth.lastTime(), now - SILENT_MS))
                 .ifPresent(rate -> outputs.add(new Output(topic, partition, rate)))));
         return outputs;
     }

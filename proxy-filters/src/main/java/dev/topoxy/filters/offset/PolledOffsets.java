@@ -61,10 +61,10 @@ public final class PolledOffsets {
     }
 
     /** Returns the offsets of a group, or why they are unknown. */
-    public GroupOffsets find(String groupId) {
+    public GroupFacts find(String groupId) {
         return Optional.ofNullable(groups.get(groupId))
-                .map(group -> group.view(brokers.whyUnavailable(), now()))
-                .orElse(GroupOffsets.NONE);
+                .map(group -> group.facts(brokers.whyUnavailable(), now()))
+                .orElse(GroupFacts.NONE);
     }
 
     public void remove(String groupId) {

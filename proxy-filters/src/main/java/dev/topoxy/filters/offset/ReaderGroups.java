@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups that the client of one connection may belong to. There are several if consumers on one host share a client
  * id, as those of librdkafka do by default; then the topic decides. Takes no shared lock and allocates nothing, except
- * once per tick. Confined to the connection's event loop.
+ * every few seconds. Confined to the connection's event loop.
  */
 final class ReaderGroups {
 
@@ -26,6 +26,7 @@ final class ReaderGroups {
         }
     }
 
+    private static final long REFRESH_MS = 5_000;
     private static final Candidate[] NONE = {};
 
     private final OffsetTracker tracker;
@@ -43,7 +44,7 @@ final class ReaderGroups {
     @SuppressWarnings("ReferenceEquality") // The link returns the same list until it changes.
     boolean refresh(long now) {
         List<String> current = link.possibleGroupIds();
-        if (current != ids || (!ids.isEmpty() && now - refreshedAt > OffsetTracker.TICK_MS)) {
+        if (current != ids || (!ids.isEmpty() && now - refreshedAt > REFRESH_MS)) {
             ids = current;
             refreshedAt = now;
             candidates = current.stream()

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -74,16 +73,11 @@ final class StoppedGroups {
             Instant lastSeen,
             Map<TopicPartition, Optional<OffsetAndMetadata>> offsets) {
         Uptime now = tracker.now();
-        // If several proxies follow the group, all but the one with the latest time yield.
-        long readAt = now.toMillis(lastSeen) - ThreadLocalRandom.current().nextLong(1_000, 3_600_000);
         tracker.change(id, group -> {
-            offsets.forEach((name, offset) -> {
-                TrackedPartition partition = offset.isPresent() ? group.add(name.topic(), name.partition()) : null;
-                if (partition != null) {
-                    partition.reader().readAt(readAt);
-                    group.brokerHas(partition, CommittedOffset.of(name, offset), now.millis(), now);
-                }
-            });
+            offsets.forEach((name, offset) -> offset.ifPresent(any -> group.change(name, partition -> {
+                partition.lookedUp("", now.toMillis(lastSeen));
+                partition.commit().named(CommittedOffset.of(name, offset), now.millis());
+            })));
             group.expectMembers();
         });
     }

@@ -1,7 +1,7 @@
 /**
- * How far each group has read, and what waits for it. Observers take commits and the ends of partitions from the
- * traffic, and {@code BrokerQueries} asks for what no client asks. {@code OffsetTracker} keeps all groups in a {@code
- * BoundedMap}, and {@code GroupOffsets} is the result for one of them.
+ * What this proxy sees of how far each group has read. Observers take commits and the ends of partitions from the
+ * traffic, and {@link BrokerQueries} asks for what no client asks. {@link OffsetTracker} keeps the result, {@link
+ * GroupFacts}, which can be merged with those of other proxies. Nothing here judges them.
  */
 @NullMarked
 package dev.topoxy.filters.offset;

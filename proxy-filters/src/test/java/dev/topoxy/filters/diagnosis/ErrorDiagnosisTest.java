@@ -10,12 +10,12 @@ import static org.apache.kafka.common.protocol.Errors.UNKNOWN_TOPIC_OR_PARTITION
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.group.MemberEvent.Status;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Interruption;
-import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.TrafficScene;

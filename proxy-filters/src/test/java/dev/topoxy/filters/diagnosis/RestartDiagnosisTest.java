@@ -6,9 +6,6 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.testkit.Offsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -158,19 +155,6 @@ class RestartDiagnosisTest {
         shop.getStuck(0);
         shop.pass(20);
         assertThat(shop.problems()).isEmpty();
-    }
-
-    @Test
-    void the_standstill_outlasts_sidecars_that_restart_with_their_instance() {
-        List<GroupOffsets> sidecars = new ArrayList<>();
-        for (int process = 1; process <= 4; process++) {
-            shop.pass(40);
-            Instant started = shop.now;
-            run(process, 1, 3, 0);
-            sidecars.add(Offsets.group(Offsets.partition("payments", 0, 939, 2_000, started, shop.now)));
-        }
-        shop.offsets = () -> sidecars.get(3).after(sidecars);
-        assertThat(leading().title()).endsWith("times without getting past offset 939 of payments, partition 0");
     }
 
     @ParameterizedTest

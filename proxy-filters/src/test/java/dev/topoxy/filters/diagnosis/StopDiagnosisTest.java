@@ -2,12 +2,12 @@ package dev.topoxy.filters.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
-import dev.topoxy.filters.offset.GroupOffsets;
 import dev.topoxy.filters.testkit.Offsets;
 import java.time.Instant;
 import java.util.Optional;

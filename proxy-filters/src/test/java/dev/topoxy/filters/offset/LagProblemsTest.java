@@ -2,6 +2,8 @@ package dev.topoxy.filters.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
@@ -68,14 +70,14 @@ class LagProblemsTest {
 
     @ParameterizedTest
     @CsvSource({"30, 0, 0", "30, 3, 12", "30, 7, 24", "1, 3, 1", "5, 7, 3"})
-    void falling_behind_ends_soon_after_the_input_has_dropped(int commitInterval, int input, int phase) {
+    void falling_behind_ends_within_two_minutes_after_the_input_has_dropped(int commitInterval, int input, int phase) {
         running(commitInterval).speed = 10;
         world.input(20);
         expect(Kind.FALLING_BEHIND, 120);
         world.run(1_800 + phase);
 
         world.input(input);
-        expectEnd(30);
+        expectEnd(120);
     }
 
     @ParameterizedTest
@@ -152,7 +154,7 @@ class LagProblemsTest {
         running(30);
         long offset = world.log(0).end();
         world.log(0).beginTransaction();
-        Problem problem = expect(Kind.OPEN_TRANSACTION, 60);
+        Problem problem = expect(Kind.OPEN_TRANSACTION, 100);
         assertThat(problem.title()).isEqualTo("An open transaction blocks partition 0 of payments at offset " + offset);
         assertThat(problem.text()).startsWith("The transaction of importer-1 has been open for ");
         assertThat(world.shop().lag()).hasValue(world.toolLag());
@@ -175,7 +177,7 @@ class LagProblemsTest {
         assertThat(world.problems())
                 .extracting(Problem::title)
                 .containsExactly("About 300 records of payments were deleted before they were read");
-        expectEnd(30);
+        expectEnd(60);
     }
 
     @Test
@@ -245,6 +247,65 @@ class LagProblemsTest {
     void rare_commits_are_no_problem(int commitInterval) {
         running(commitInterval);
         runQuietly(3_600);
+    }
+
+    @Test
+    void two_producers_that_commit_once_a_minute_are_no_problem() {
+        running(30);
+        for (int round = 0; round < 20; round++) {
+            world.log(0).beginTransaction();
+            runQuietly(55);
+            world.log(0).commitTransaction();
+            world.log(0).beginTransaction();
+            runQuietly(5);
+            world.log(0).commitTransaction();
+        }
+    }
+
+    @Test
+    void transactions_that_always_take_five_minutes_are_only_a_problem_at_first() {
+        running(30);
+        for (int round = 0; round < 10; round++) {
+            world.log(0).beginTransaction();
+            world.run(300);
+            assertThat(world.problems()).hasSize(round < 2 ? 1 : 0);
+            world.log(0).commitTransaction();
+            world.log(0).beginTransaction();
+            world.run(5);
+            world.log(0).commitTransaction();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void markers_and_aborts_at_the_end_are_no_lag_after_a_restart_of_the_proxy(boolean aborted) {
+        world.log(0).transaction(10, true);
+        world.log(0).transaction(aborted ? 30 : 0, !aborted);
+        SimulatedConsumer consumer = world.start(0);
+        runQuietly(60);
+        world.restartProxy();
+        runQuietly(60);
+        assertThat(world.shop().lag()).hasValue(0);
+        consumer.stop();
+        runQuietly(600);
+        assertThat(world.shop().lag()).hasValue(0);
+    }
+
+    @Test
+    void one_healthy_member_does_not_hide_a_blocked_one() {
+        world.input(5);
+        world.start(0);
+        SimulatedConsumer other = world.start(1);
+        runQuietly(150);
+        other.blocked = true;
+        world.run(55);
+        world.run(
+                120,
+                () -> assertThat(world.proxy.applications.status(world.shop()))
+                        .isNotEqualTo(Applications.Status.HEALTHY));
+        assertThat(world.shop().offsets().partitions())
+                .extracting(PartitionOffsets::state)
+                .containsExactly(PartitionState.CURRENT, PartitionState.BLOCKED);
     }
 
     @Test

@@ -6,13 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.sun.management.ThreadMXBean;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.cluster.Applications.Status;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -275,6 +280,24 @@ class LagTest {
             assertThat(offsets().lastProgress()).isEmpty();
             assertThat(offsets().runsElsewhere()).isFalse();
         });
+        assertThat(offsets().lastReset().orElseThrow()).isAfter(Simulation.START.plusSeconds(235));
+    }
+
+    @Test
+    void the_offsets_of_a_deleted_topic_leave_the_total_without_making_it_unknown() {
+        TopicPartition repartition = new TopicPartition("shop-totals-repartition", 0);
+        world.input = any ->
+                List.of(FIRST, repartition).forEach(each -> world.log(each).append(10));
+        SimulatedConsumer consumer = world.start(List.of(FIRST, repartition));
+        world.run(120);
+        consumer.stop();
+        world.run(90);
+        world.committed.remove(repartition);
+        world.run(5);
+        world.run(120, () -> {
+            assertLagOfTools();
+            assertThat(world.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
+        });
     }
 
     @Test
@@ -341,6 +364,8 @@ class LagTest {
 
     @Test
     void a_sidecar_stops_asking_for_partitions_that_have_moved_to_another_one() {
+        world.mode = Mode.SIDECAR;
+        world.restartProxy();
         running().stop();
         world.start(0);
         Simulation.Proxy watched = world.proxy;
@@ -375,10 +400,10 @@ class LagTest {
             }
             outputs.tick(millis);
             if (millis >= 30_000) {
-                assertThat(outputs.view(millis)).containsExactly(new GroupOffsets.Output("totals", 0, 5));
+                assertThat(outputs.view(millis)).containsExactly(new GroupFacts.Output("totals", 0, 5));
             }
         }
-        assertThat(outputs.view(420_000)).containsExactly(new GroupOffsets.Output("totals", 0, 0));
+        assertThat(outputs.view(420_000)).containsExactly(new GroupFacts.Output("totals", 0, 0));
         outputs.tick(4_000_000);
         assertThat(outputs.view(4_000_000)).isEmpty();
     }
@@ -423,6 +448,6 @@ class LagTest {
             return threads.getCurrentThreadAllocatedBytes() - before;
         });
         assertThat(allocated.min()).hasValue(0);
-        assertThat(offsets().lag()).hasValue(2L * partitions);
+        assertThat(offsets().lag()).hasValue(6L * partitions);
     }
 }

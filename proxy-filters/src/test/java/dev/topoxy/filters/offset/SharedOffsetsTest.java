@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.offset.Simulation.Proxy;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +89,28 @@ class SharedOffsetsTest {
         world.run(120);
         assertThat(followed()).isEqualTo(2);
         assertThat(world.queries).isZero();
+    }
+
+    @Test
+    void a_stall_outlasts_the_sidecars_that_restart_with_their_instance() {
+        stopWithSidecars();
+        Instant stopped = world.now();
+        for (int restart = 0; restart < 4; restart++) {
+            world.proxy = world.new Proxy();
+            world.peers.add(world.proxy);
+            SimulatedConsumer failing = world.start(0, 1);
+            failing.speed = 0;
+            Proxy sidecar = world.proxy;
+            world.proxy = viewer;
+            world.run(20);
+            failing.stop();
+            world.run(10);
+            world.peers.remove(sidecar);
+        }
+        assertThat(world.shop().offsets().partitions()).hasSize(2).allSatisfy(each -> {
+            assertThat(each.commit().orElseThrow().since()).isBefore(stopped);
+            assertThat(each.backlog().orElseThrow().stalled()).isGreaterThan(Duration.ofSeconds(90));
+        });
     }
 
     @Test

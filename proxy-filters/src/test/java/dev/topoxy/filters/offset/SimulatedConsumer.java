@@ -14,12 +14,14 @@ import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -62,6 +64,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 final class SimulatedConsumer {
 
     private static final int BUFFERED = 1_000;
+    private static final InetAddress ADDRESS = NetUtil.createInetAddressFromIpAddressString("192.0.2.1");
 
     private static final FrameSink BROKER = new FrameSink() {
         @Override
@@ -82,6 +85,14 @@ final class SimulatedConsumer {
 
     /** It keeps fetching while it is blocked, as librdkafka does. */
     boolean fetchesInBackground;
+
+    /** The proxy that carries its fetches, and that which gets the ends of its transactions, if not the usual one. */
+    private Optional<Observers> fetchRoute = Optional.empty();
+
+    private Optional<Observers> endRoute = Optional.empty();
+
+    /** Whether it commits in transactions. */
+    boolean transactional;
 
     private final Simulation world;
     private final String id;
@@ -113,22 +124,35 @@ final class SimulatedConsumer {
 
     void connect(Simulation.Proxy through) {
         proxy = through;
-        ScriptedConnection connection = new ScriptedConnection(new StubBroker(), through.offsets);
-        connection.clientId(id);
-        RequestContext context = new RequestContext(
-                "main",
-                SecurityProtocol.PLAINTEXT,
-                KafkaPrincipal.ANONYMOUS,
-                InetAddress.getLoopbackAddress(),
-                0,
-                0,
-                id,
-                0);
-        observers = new Observers(through.offsets.observers(connection), HeapShare.unlimited(), header -> context);
-        origin = new MemberEvent.Origin(GROUP, id, Protocol.CONSUMER, connection.id(), connection.client());
+        observers = open(through);
         sessionOffsets.clear();
         sessionEnds.clear();
         epoch = 0;
+    }
+
+    /** Sends its fetches through another proxy than its heartbeats and commits, as a load balancer may. */
+    void fetchThrough(Simulation.Proxy other) {
+        fetchRoute = Optional.of(open(other));
+        sessionOffsets.clear();
+        sessionEnds.clear();
+        epoch = 0;
+    }
+
+    void endTransactionsThrough(Simulation.Proxy other) {
+        transactional = true;
+        endRoute = Optional.of(open(other));
+    }
+
+    private Observers open(Simulation.Proxy through) {
+        ScriptedConnection connection = new ScriptedConnection(new StubBroker(), through.offsets);
+        connection.clientId(id);
+        connection.address(ADDRESS);
+        RequestContext context =
+                new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, ADDRESS, 0, 0, id, 0);
+        if (through == proxy) {
+            origin = new MemberEvent.Origin(GROUP, id, Protocol.CONSUMER, connection.id(), connection.client());
+        }
+        return new Observers(through.offsets.observers(connection), HeapShare.unlimited(), header -> context);
     }
 
     private void heartbeat() {
@@ -228,6 +252,12 @@ final class SimulatedConsumer {
     }
 
     private void commit() {
+        if (transactional && !uncommitted.isEmpty()) {
+            uncommitted.forEach((each, offset) -> commitInTransaction(each, offset, lastCommit));
+            endTransaction(lastCommit, true, Errors.NONE);
+            world.committed.putAll(uncommitted);
+            uncommitted.clear();
+        }
         uncommitted.forEach((each, offset) -> commit(each, offset, isMember ? id : "", Errors.NONE));
         uncommitted.clear();
     }
@@ -305,7 +335,9 @@ final class SimulatedConsumer {
     void exchange(int apiVersion, ApiMessage request, ApiMessage response) {
         short version = (short) apiVersion;
         ApiKeys api = ApiKeys.forId(request.apiKey());
-        Tap tap = observers.tap(api.id, version);
+        Optional<Observers> route =
+                api == ApiKeys.FETCH ? fetchRoute : api == ApiKeys.END_TXN ? endRoute : Optional.empty();
+        Tap tap = route.orElse(observers).tap(api.id, version);
         if (tap != null) {
             RequestHeaderData header = new RequestHeaderData()
                     .setRequestApiKey(api.id)

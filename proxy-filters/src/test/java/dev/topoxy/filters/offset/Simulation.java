@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.diagnosis.Problem;
@@ -12,6 +13,7 @@ import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.fleet.FleetLink;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.traffic.Traffic;
@@ -79,7 +81,6 @@ final class Simulation implements BrokerQueries {
             groups.subscribe(traffic::record);
             offsets = new OffsetFeature(
                     "main",
-                    groups,
                     traffic,
                     Simulation.this,
                     share,
@@ -92,16 +93,12 @@ final class Simulation implements BrokerQueries {
                     name -> TopologyChanges.REJECT,
                     new TopologySummaryCache(share, new Throttle()),
                     Simulation.this::now);
-            ClusterOffsets cluster = new ClusterOffsets(
-                    offsets.tracker(), offsets::tick, fleet, mode, share, Simulation.this::nanos, Simulation.this::now);
+            ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
+            TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+            ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
             applications = new Applications(
-                    catalog,
-                    fleet,
-                    LiveMetrics.NONE,
-                    cluster,
-                    share,
-                    share,
-                    Clocks.inline(Clocks.wall(Simulation.this::now)));
+                            catalog, fleet, LiveMetrics.NONE, cluster, share, share, Clocks.inline(clock))
+                    .with(seen);
         }
     }
 

@@ -8,7 +8,7 @@ class TrackedOffsetsTest {
 
     @Test
     void a_large_group_is_not_measured_for_each_new_partition() {
-        TrackedOffsets group = new TrackedOffsets(10_000, 0);
+        TrackedOffsets group = new TrackedOffsets(10_000);
         int measurements = 0;
         for (int partition = 0; partition < 10_000; partition++) {
             group.add("orders", partition);

@@ -1,11 +1,11 @@
 package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.cluster.Applications.Status;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
-import dev.topoxy.filters.offset.PartitionOffsets;
 import dev.topoxy.filters.recording.Mark.Quantity;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.util.List;

@@ -2,20 +2,27 @@ package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionState;
+import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.offset.GroupOffsets;
-import dev.topoxy.filters.offset.OffsetTracker;
-import dev.topoxy.filters.offset.PartitionOffsets;
+import dev.topoxy.filters.offset.AdminConnection;
+import dev.topoxy.filters.offset.AdminQueries;
+import dev.topoxy.filters.offset.OffsetFeature;
+import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.traffic.Traffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
 
 /** Snapshots of offsets, for tests of what uses them. */
 public final class Offsets {
@@ -29,7 +36,15 @@ public final class Offsets {
                 .map(PartitionOffsets.Commit::since)
                 .max(Comparator.naturalOrder());
         return new GroupOffsets(
-                List.of(partitions), List.of(), lastCommit, Duration.ofSeconds(30), false, false, Optional.empty());
+                List.of(partitions),
+                List.of(),
+                lastCommit,
+                Duration.ofSeconds(30),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty());
     }
 
     /** Returns a partition whose committed offset advanced at {@code since}. Its records have waited since then. */
@@ -37,32 +52,33 @@ public final class Offsets {
             String topic, int partition, long committed, long end, Instant since, Instant now) {
         Duration waited = end > committed ? Duration.between(since, now) : Duration.ZERO;
         long records = end - committed;
-        return new PartitionOffsets(
-                topic,
-                partition,
-                Optional.empty(),
-                since,
-                false,
-                Optional.of(new PartitionOffsets.Commit(committed, since, true)),
-                Optional.of(new PartitionOffsets.Log(OptionalLong.of(0), OptionalLong.of(end), end, now)),
-                Optional.of(new PartitionOffsets.Backlog(
-                        committed, records, waited.toSeconds() > 30 ? records : 0, waited, waited)),
-                Optional.empty(),
-                OptionalDouble.empty(),
-                OptionalDouble.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+        long overdue = waited.toSeconds() > 30 ? records : 0;
+        return PartitionOffsets.builder(
+                        new TopicPartition(topic, partition),
+                        overdue > 0 ? PartitionState.BEHIND : PartitionState.CURRENT)
+                .readAt(since)
+                .commit(Optional.of(new PartitionOffsets.Commit(committed, since, true)))
+                .log(Optional.of(new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.of(end), end, now)))
+                .backlog(Optional.of(new PartitionOffsets.Backlog(committed, records, overdue, waited, waited, false)))
+                .build();
     }
 
     /** Returns the offsets of a cluster whose groups read nothing. */
     public static ClusterOffsets none() {
         HeapShare share = HeapShare.unlimited();
-        OffsetTracker tracker = new OffsetTracker(share, Optional::empty, System::nanoTime, InstantSource.system());
-        Fleet fleet = Fleet.of(new GroupRegistry(share, System::nanoTime));
+        ModelClock clock = Clocks.wall(InstantSource.system());
+        OffsetFeature feature = new OffsetFeature(
+                "main",
+                new Traffic(share, clock::nanoTime, clock),
+                new AdminQueries(new AdminConnection("main", clock::nanoTime)),
+                share,
+                Clocks.inline(clock));
         return new ClusterOffsets(
-                tracker, () -> {}, fleet, Mode.GATEWAY, share, System::nanoTime, InstantSource.system());
+                feature,
+                Fleet.of(new GroupRegistry(share, clock::nanoTime, clock)),
+                TrafficSource.NONE,
+                Mode.GATEWAY,
+                share,
+                clock);
     }
 }

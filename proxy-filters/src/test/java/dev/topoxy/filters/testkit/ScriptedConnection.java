@@ -38,6 +38,7 @@ public final class ScriptedConnection extends TestConnection {
     private final List<Observer> observers;
     private final Observers watching;
     private final List<FilterChain> filters;
+    private InetAddress address = InetAddress.getLoopbackAddress();
     private String clientId = "app-1";
     private long heapPerRequest = Long.MAX_VALUE;
 
@@ -56,6 +57,10 @@ public final class ScriptedConnection extends TestConnection {
 
     public void clientId(String name) {
         this.clientId = name;
+    }
+
+    public void address(InetAddress ofClient) {
+        address = ofClient;
     }
 
     /** Limits what the filters can reserve while they handle one request. */
@@ -133,7 +138,7 @@ public final class ScriptedConnection extends TestConnection {
 
     @Override
     public Client client() {
-        return new Client(clientId, InetAddress.getLoopbackAddress(), KafkaPrincipal.ANONYMOUS);
+        return new Client(clientId, address, KafkaPrincipal.ANONYMOUS);
     }
 
     @Override

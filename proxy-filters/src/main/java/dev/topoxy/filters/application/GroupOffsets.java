@@ -1,10 +1,10 @@
-package dev.topoxy.filters.offset;
+package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.offset.GroupFacts.Output;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,8 +12,8 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * The progress of one group in the partitions that it reads. A sum is empty if one of its parts is unknown.
@@ -22,15 +22,19 @@ import org.apache.kafka.common.TopicPartition;
  * @param outputs the partitions that the group has written to recently
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
  * @param commitInterval the time within which it usually commits; at least 30 s
- * @param runsElsewhere whether the brokers show members or commits, although no member uses the proxy
+ * @param lastStall the latest period that is over in which records waited for longer than that
+ * @param lastReset last time at which a tool set its offsets
+ * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
  * @param incomplete whether partitions are missing for lack of memory or rights
- * @param whyUnknown why Topoxy cannot ask the brokers for missing values, and how to change that
+ * @param whyUnknown why the lag is unknown, and how to change that
  */
 public record GroupOffsets(
         List<PartitionOffsets> partitions,
         List<Output> outputs,
         Optional<Instant> lastCommit,
         Duration commitInterval,
+        Optional<Stalled> lastStall,
+        Optional<Instant> lastReset,
         boolean runsElsewhere,
         boolean incomplete,
         Optional<String> whyUnknown) {
@@ -41,68 +45,23 @@ public record GroupOffsets(
                     : one.topic().compareTo(other.topic());
 
     /** A group of which no offsets are known. */
-    public static final GroupOffsets NONE =
-            new GroupOffsets(List.of(), List.of(), Optional.empty(), Duration.ZERO, false, false, Optional.empty());
+    public static final GroupOffsets NONE = new GroupOffsets(
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Duration.ZERO,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            false,
+            Optional.empty());
 
-    /** The growth of a partition in offsets per second, which includes markers and the records of other producers. */
-    public record Output(String topic, int partition, double perSecond) {}
+    /** A time during which records waited in a partition without a commit. */
+    public record Stalled(Instant from, Instant to) {}
 
     public GroupOffsets {
         partitions = partitions.stream().sorted(BY_NAME).toList();
         outputs = List.copyOf(outputs);
-    }
-
-    /** Combines what several proxies have seen. For each partition, the one that has its member or had it last counts. */
-    public static GroupOffsets of(List<GroupOffsets> parts) {
-        if (parts.size() == 1) {
-            return parts.get(0);
-        }
-        Comparator<PartitionOffsets> authority = Comparator.comparing((PartitionOffsets each) ->
-                        each.member().isPresent() || each.backlog().isPresent())
-                .thenComparing(PartitionOffsets::readAt);
-        Map<TopicPartition, PartitionOffsets> latest = new HashMap<>();
-        Map<TopicPartition, Output> outputs = new HashMap<>();
-        for (GroupOffsets part : parts) {
-            part.partitions.forEach(each ->
-                    latest.merge(each.name(), each, (one, other) -> authority.compare(other, one) > 0 ? other : one));
-            part.outputs.forEach(each -> outputs.merge(
-                    new TopicPartition(each.topic, each.partition),
-                    each,
-                    (one, other) -> other.perSecond > one.perSecond ? other : one));
-        }
-        return new GroupOffsets(
-                List.copyOf(latest.values()),
-                List.copyOf(outputs.values()),
-                parts.stream().flatMap(part -> part.lastCommit.stream()).max(Comparator.naturalOrder()),
-                parts.stream()
-                        .map(GroupOffsets::commitInterval)
-                        .max(Comparator.naturalOrder())
-                        .orElse(Duration.ZERO),
-                parts.stream().anyMatch(GroupOffsets::runsElsewhere),
-                parts.stream().anyMatch(GroupOffsets::incomplete),
-                parts.stream().flatMap(part -> part.whyUnknown.stream()).findFirst());
-    }
-
-    /**
-     * Returns this group with what other proxies have seen earlier. A sidecar that has restarted with its instance does not
-     * know for how long the group has stood still.
-     */
-    public GroupOffsets after(List<GroupOffsets> earlier) {
-        if (earlier.isEmpty()) {
-            return this;
-        }
-        Map<TopicPartition, PartitionOffsets> continued = new HashMap<>();
-        partitions.forEach(each -> continued.put(each.name(), each));
-        earlier.forEach(part -> part.partitions.forEach(
-                each -> continued.computeIfPresent(each.name(), (name, known) -> known.after(each))));
-        return new GroupOffsets(
-                List.copyOf(continued.values()),
-                outputs,
-                lastCommit,
-                commitInterval,
-                runsElsewhere,
-                incomplete,
-                whyUnknown);
     }
 
     /** Returns the same group with only some of its partitions. */
@@ -111,19 +70,21 @@ public record GroupOffsets(
         if (!matching.removeIf(condition.negate())) {
             return this;
         }
-        return new GroupOffsets(matching, outputs, lastCommit, commitInterval, runsElsewhere, incomplete, whyUnknown);
-    }
-
-    /** Returns what remains true of a snapshot whose proxy has been gone since a time. */
-    public GroupOffsets unwatchedSince(Instant time, Optional<String> why) {
         return new GroupOffsets(
-                partitions.stream().map(each -> each.unwatchedSince(time)).toList(),
-                List.of(),
+                matching,
+                outputs,
                 lastCommit,
                 commitInterval,
-                false,
-                false,
-                why);
+                lastStall,
+                lastReset,
+                runsElsewhere,
+                incomplete,
+                whyUnknown);
+    }
+
+    /** Returns the partitions in one state. */
+    public List<PartitionOffsets> in(PartitionState state) {
+        return partitions.stream().filter(each -> each.state() == state).toList();
     }
 
     /** Returns the records that wait. */
@@ -195,10 +156,24 @@ public record GroupOffsets(
                 .max(Comparator.naturalOrder());
     }
 
-    /** Returns whether offsets show that records are being processed, or that none wait. */
+    /** Returns whether all partitions are current or catch up. */
     public boolean isKeepingUp(Instant now) {
-        Instant recently = now.minus(commitInterval.multipliedBy(2)).minusSeconds(10);
-        return lastProgress().filter(recently::isBefore).isPresent()
-                || overdue().equals(OptionalLong.of(0));
+        Map<Optional<String>, List<PartitionOffsets>> byMember =
+                partitions.stream().collect(Collectors.groupingBy(PartitionOffsets::member));
+        return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND)
+                && byMember.values().stream().allMatch(ofMember -> catchUp(ofMember, now));
+    }
+
+    /** A member may work off one partition after another, so its partitions only count together. */
+    private boolean catchUp(List<PartitionOffsets> ofMember, Instant now) {
+        Instant recently = now.minus(Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2)));
+        boolean advances = ofMember.stream()
+                .flatMap(each -> each.commit().stream())
+                .anyMatch(commit -> commit.advanced() && commit.since().isAfter(recently));
+        return ofMember.stream().allMatch(each -> each.state() == PartitionState.CURRENT)
+                || (advances
+                        && PartitionOffsets.Trend.sum(ofMember)
+                                .filter(PartitionOffsets.Trend::grows)
+                                .isEmpty());
     }
 }

@@ -1,0 +1,40 @@
+package dev.topoxy.filters.application;
+
+import java.time.Duration;
+
+/**
+ * When a group is expected to commit.
+ *
+ * @param usualWait the time for which it usually lets records wait
+ * @param isKnown whether it has committed often enough to tell
+ */
+record CommitRhythm(Duration usualWait, boolean isKnown) {
+    private static final Duration SHORTEST_WINDOW = Duration.ofSeconds(20);
+
+    static CommitRhythm of(UsualDuration waits) {
+        return new CommitRhythm(
+                waits.isKnown() ? waits.usual() : Patience.COMMIT.orLonger(waits.longest()), waits.isKnown());
+    }
+
+    /** Returns the time within which a commit is due. Sparse input makes an interval look shorter than it is. */
+    Duration interval() {
+        return Patience.COMMIT.orLonger(usualWait);
+    }
+
+    /** Returns the time after a commit from which the next one is late. */
+    Duration late() {
+        return usualWait.plus(Application.INTERVAL.multipliedBy(2));
+    }
+
+    /** Returns the time without a commit after which a member is blocked. Some commit only every few minutes. */
+    Duration blockedAfter(boolean keepsFetching) {
+        return keepsFetching && !isKnown
+                ? Patience.FIRST_COMMITS.duration()
+                : Patience.BLOCKED.orLonger(usualWait.multipliedBy(2).plus(Application.INTERVAL));
+    }
+
+    /** Returns the milliseconds over which rates are averaged, which cover two commits of most groups. */
+    long window() {
+        return Math.min(PartitionProgress.WINDOW_MS, Math.max(SHORTEST_WINDOW.toMillis(), 2 * usualWait.toMillis()));
+    }
+}

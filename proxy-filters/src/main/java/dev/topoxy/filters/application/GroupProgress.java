@@ -1,0 +1,166 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.filters.application.PartitionProgress.Condition;
+import dev.topoxy.filters.application.PartitionProgress.Move;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.offset.GroupFacts;
+import dev.topoxy.filters.offset.OffsetQuestions;
+import dev.topoxy.filters.offset.Uptime;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** How the merged offsets of one group have changed. It turns the latest facts into a snapshot. Thread-safe. */
+final class GroupProgress {
+    private static final String TOO_MANY = "The group reads more partitions than fit into Topoxy's heap. Raise -Xmx.";
+
+    private final long createdAt;
+    private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
+    private final UsualDuration commitWaits;
+    private long stalledFrom = Uptime.NEVER;
+    private long stalledTo = Uptime.NEVER;
+    private long resetAt = Uptime.NEVER;
+
+    /**
+     * The result of an update.
+     *
+     * @param isDeleted whether the brokers have dropped the last committed offset of the group
+     */
+    record Result(GroupOffsets offsets, Function<OffsetSources, OffsetQuestions> questions, boolean isDeleted) {}
+
+    GroupProgress(long now) {
+        this(now, new UsualDuration());
+    }
+
+    private GroupProgress(long createdAt, UsualDuration commitWaits) {
+        this.createdAt = createdAt;
+        this.commitWaits = commitWaits;
+    }
+
+    /** Returns a copy, which a reader can update without changing what the next diagnosis finds. */
+    synchronized GroupProgress copy() {
+        GroupProgress copy = new GroupProgress(createdAt, commitWaits.copy());
+        partitions.forEach((name, progress) -> copy.partitions.put(name, progress.copy()));
+        copy.stalledFrom = stalledFrom;
+        copy.stalledTo = stalledTo;
+        copy.resetAt = resetAt;
+        return copy;
+    }
+
+    synchronized int size() {
+        return partitions.size();
+    }
+
+    /** Adds the latest facts, and judges each partition. */
+    synchronized Result update(GroupSituation group, Mode mode, int maxPartitions) {
+        PartitionSelection selection = new PartitionSelection(group, partitions);
+        List<ReadPartition> selected =
+                selection.partitions(mode).limit(maxPartitions + 1L).toList();
+        List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
+        partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
+
+        CommitRhythm rhythm = CommitRhythm.of(commitWaits);
+        LongSummaryStatistics waits = new LongSummaryStatistics();
+        List<PartitionFigures> figures =
+                read.stream().map(each -> update(each, group, rhythm, waits)).toList();
+        if (waits.getCount() > 0) {
+            commitWaits.add(waits.getMax());
+        }
+        Duration followedFor = Duration.ofMillis(group.now().millis() - createdAt);
+        return new Result(
+                snapshot(figures, group, rhythm, read.size() < selected.size()),
+                sources -> new MissingOffsets(group, rhythm, sources).questions(figures, followedFor),
+                read.isEmpty() && !group.hasMembers() && selection.hasLostCommits());
+    }
+
+    /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
+    private PartitionFigures update(
+            ReadPartition partition, GroupSituation group, CommitRhythm rhythm, LongConsumer waits) {
+        PartitionProgress progress = partitions.computeIfAbsent(partition.name(), first -> new PartitionProgress());
+        Position position = Position.of(partition.facts(), group.commits());
+        long waitingSince = progress.since(Condition.WAITING);
+        long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
+        Move move = progress.move(partition, position, group);
+        if (move == Move.ADVANCED) {
+            if (position.isCommit()) {
+                waits.accept(unprocessedSince == Uptime.NEVER ? 0 : Math.max(0, progress.movedAt() - unprocessedSince));
+            }
+            Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
+            if (waited.compareTo(rhythm.interval()) > 0) {
+                stalledFrom = waitingSince < stalledTo ? Math.min(stalledFrom, waitingSince) : waitingSince;
+                stalledTo = Math.max(stalledTo, progress.movedAt());
+            }
+            if (waited.compareTo(rhythm.blockedAfter(false)) >= 0) {
+                // The time of the stall says nothing about how fast the group catches up.
+                progress.measureAnew();
+            }
+        } else if (move == Move.RESET) {
+            resetAt = Math.max(resetAt, progress.movedAt());
+        }
+        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm);
+        figures.noteConditions(move);
+        return figures;
+    }
+
+    private GroupOffsets snapshot(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean isCut) {
+        Map<String, Long> advancedAt = all.stream()
+                .collect(Collectors.toMap(
+                        each -> each.partition().memberId(),
+                        each -> each.progress().advancedAt(),
+                        Math::max));
+        boolean runsElsewhere = runsElsewhere(all, group, rhythm);
+        List<PartitionOffsets> judged = all.stream()
+                .map(each -> {
+                    long memberAdvancedAt = each.partition().member().isPresent()
+                            ? advancedAt.getOrDefault(each.partition().memberId(), Uptime.NEVER)
+                            : each.progress().advancedAt();
+                    return new PartitionAssessment(each, group, rhythm, memberAdvancedAt, runsElsewhere).snapshot();
+                })
+                .toList();
+        GroupFacts facts = group.facts();
+        Uptime now = group.now();
+        Optional<String> whyIncomplete =
+                isCut ? Optional.of(TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
+        return new GroupOffsets(
+                judged,
+                facts.outputs(),
+                all.stream()
+                        .flatMap(each ->
+                                group.lastCommitOfReader(each.partition().facts()).stream())
+                        .max(Comparator.naturalOrder()),
+                rhythm.interval(),
+                now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
+                now.toOptional(resetAt),
+                runsElsewhere,
+                isCut || facts.incomplete(),
+                whyIncomplete.or(() -> judged.stream()
+                        .filter(each -> each.backlog().isEmpty())
+                        .findFirst()
+                        .flatMap(PartitionOffsets::whyUnknown)));
+    }
+
+    /** Returns whether the brokers show commits or members, although no live member uses a proxy. */
+    private static boolean runsElsewhere(List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm) {
+        Stream<Long> commits = all.stream()
+                .filter(PartitionFigures::advancesElsewhere)
+                .map(each -> each.progress().advancedAt());
+        Optional<Long> members = group.facts()
+                .members()
+                .filter(answer -> answer.any() && !group.hasMembers())
+                .map(answer -> group.now().toMillis(answer.at()));
+        long since = group.observedUntil()
+                - rhythm.interval().plus(rhythm.usualWait()).toMillis();
+        return !group.hasLiveMembers()
+                && Stream.concat(commits, members.stream()).anyMatch(time -> time > since);
+    }
+}

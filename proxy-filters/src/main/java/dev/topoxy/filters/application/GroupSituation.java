@@ -1,0 +1,135 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.offset.GroupFacts;
+import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.offset.PartitionFacts.Request;
+import dev.topoxy.filters.offset.Uptime;
+import dev.topoxy.filters.traffic.TopicUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What holds for all partitions of a group at one time. Times are those of the steady clock in {@link #now}. */
+final class GroupSituation {
+    private final Application application;
+    private final GroupFacts facts;
+    private final Uptime now;
+    private final boolean hasHadMembers;
+    private final boolean commits;
+    private final Set<MemberState> memberStates;
+    private final Set<String> restoringTasks;
+    private final Set<Integer> restoringNumbers;
+
+    /**
+     * Creates the situation.
+     *
+     * @param application all that is known besides the offsets
+     * @param facts the merged facts of all proxies
+     */
+    GroupSituation(Application application, GroupFacts facts, Uptime now) {
+        this.application = application;
+        this.facts = facts;
+        this.now = now;
+        List<Member> members = application.membership().members();
+        hasHadMembers = facts.hasHadMembers() || !application.membership().equals(Membership.NONE);
+        commits = facts.partitions().stream()
+                        .anyMatch(each ->
+                                each.committed() >= 0 || each.committer().isPresent())
+                || members.stream().anyMatch(member -> member.tasks().isPresent())
+                || application.membership().kind().equals(Optional.of(GroupKind.STREAMS));
+        memberStates = members.stream().map(application::stateOf).collect(Collectors.toSet());
+        restoringTasks = application.restoringTasks().keySet();
+        restoringNumbers = application.topicUse().restores().stream()
+                .filter(restore -> restore.remaining() > 0)
+                .map(TopicUse.Restore::partition)
+                .collect(Collectors.toSet());
+    }
+
+    Application application() {
+        return application;
+    }
+
+    GroupFacts facts() {
+        return facts;
+    }
+
+    Uptime now() {
+        return now;
+    }
+
+    /** Returns the time up to which the facts of all proxies are known. */
+    long observedUntil() {
+        return now.toMillis(application.observed().to());
+    }
+
+    /** Returns for how long something has been observed, or zero if it has not begun. */
+    Duration observedSince(long time) {
+        return time == Uptime.NEVER ? Duration.ZERO : application.observed().since(now.toInstant(time));
+    }
+
+    /** Returns whether an offset that was confirmed at a time still counts as known. */
+    boolean isCurrent(long confirmedAt) {
+        // Newer summaries are on their way, unless this proxy does not hear them.
+        long present = application.observed().whyIncomplete().isPresent() ? now.millis() : observedUntil();
+        return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(present - confirmedAt));
+    }
+
+    /** Returns false for consumers that assign their partitions themselves. */
+    boolean hasHadMembers() {
+        return hasHadMembers;
+    }
+
+    /** Returns false if only its fetches show the progress of the group. */
+    boolean commits() {
+        return commits;
+    }
+
+    boolean hasMembers() {
+        return !memberStates.isEmpty();
+    }
+
+    boolean hasLiveMembers() {
+        return memberStates.stream().anyMatch(MemberState::isAlive);
+    }
+
+    boolean isRebalancing() {
+        return memberStates.contains(MemberState.JOINING);
+    }
+
+    /** Returns whether clients report that the task of a partition restores its state. */
+    boolean reportsRestore(PartitionFacts partition) {
+        return !restoringTasks.isEmpty()
+                && application
+                        .taskOf(partition.topic(), partition.partition())
+                        .filter(restoringTasks::contains)
+                        .isPresent();
+    }
+
+    /** Returns whether a changelog with the number of a partition is being read, for an active task or a standby. */
+    boolean readsChangelogOf(PartitionFacts partition) {
+        return restoringNumbers.contains(partition.partition());
+    }
+
+    /** Returns the last commit that a reader of the partition has sent through a proxy. Tools send no member id. */
+    Optional<Instant> lastCommitOfReader(PartitionFacts partition) {
+        return partition
+                .committer()
+                .filter(each -> !each.sender().isEmpty() || !hasHadMembers)
+                .map(Request::at);
+    }
+
+    /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */
+    long readAt(PartitionFacts partition) {
+        return Stream.concat(partition.lastClient().map(Request::at).stream(), lastCommitOfReader(partition).stream())
+                .mapToLong(now::toMillis)
+                .max()
+                .orElse(Uptime.NEVER);
+    }
+}

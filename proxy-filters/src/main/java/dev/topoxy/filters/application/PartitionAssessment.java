@@ -1,0 +1,159 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.PartitionOffsets.Blockage;
+import dev.topoxy.filters.application.PartitionOffsets.Commit;
+import dev.topoxy.filters.application.PartitionOffsets.OpenTransaction;
+import dev.topoxy.filters.application.PartitionProgress.Move;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.offset.PartitionFacts.Log;
+import dev.topoxy.filters.offset.PartitionFacts.Loss;
+import dev.topoxy.filters.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Decides the state of one partition. No other code does. */
+final class PartitionAssessment {
+    private static final String UNCOMMITTED =
+            "The application has not committed an offset in some partitions that have records.";
+    private static final String NO_OFFSETS = "Topoxy waits for the offsets of some partitions.";
+    private static final String NOT_BEGUN = "Its member has not begun to read it.";
+    private static final String NO_MEMBER =
+            "Records are overdue, and no member that uses a proxy is known to read them.";
+
+    private final PartitionFigures figures;
+    private final PartitionFacts facts;
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+    private final Optional<Backlog> backlog;
+    private final Duration memberWithoutProgress;
+    private final boolean groupRunsElsewhere;
+
+    /**
+     * Creates the assessment.
+     *
+     * @param memberAdvancedAt the last progress of the partition's member in any of its partitions
+     * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
+     */
+    PartitionAssessment(
+            PartitionFigures figures,
+            GroupSituation group,
+            CommitRhythm rhythm,
+            long memberAdvancedAt,
+            boolean groupRunsElsewhere) {
+        this.figures = figures;
+        this.facts = figures.partition().facts();
+        this.group = group;
+        this.rhythm = rhythm;
+        this.backlog = figures.backlog();
+        this.memberWithoutProgress = Duration.ofMillis(group.observedUntil() - memberAdvancedAt);
+        this.groupRunsElsewhere = groupRunsElsewhere;
+    }
+
+    private PartitionState state() {
+        if (isUnattended()) {
+            return group.isRebalancing() ? PartitionState.REBALANCING : PartitionState.UNATTENDED;
+        } else if (figures.isRestoring()) {
+            return PartitionState.RESTORING;
+        } else if (isBlocked()) {
+            return PartitionState.BLOCKED;
+        } else if (backlog.isEmpty()) {
+            return PartitionState.UNKNOWN;
+        } else if (isHeld()) {
+            return PartitionState.HELD;
+        } else if (backlog.get().overdue() == 0) {
+            return PartitionState.CURRENT;
+        } else if (group.isRebalancing()) {
+            return PartitionState.REBALANCING;
+        }
+        return isRead() ? PartitionState.BEHIND : PartitionState.UNKNOWN;
+    }
+
+    private boolean isUnattended() {
+        return figures.memberIs(MemberState.SILENT)
+                ? !figures.advancesElsewhere()
+                : group.hasHadMembers() && !group.hasLiveMembers() && !groupRunsElsewhere;
+    }
+
+    /** A member may work off one partition after another, so it is only blocked if it commits in none. */
+    private boolean isBlocked() {
+        Duration patience = rhythm.blockedAfter(figures.partition().isFetched(group));
+        return group.isCurrent(figures.commitKnownAt())
+                && figures.unprocessedFor().compareTo(patience) >= 0
+                && memberWithoutProgress.compareTo(patience) >= 0;
+    }
+
+    private boolean isHeld() {
+        return backlog.isPresent()
+                && figures.hasFetchedAll()
+                && figures.transactionAge().compareTo(figures.transactionPatience()) >= 0;
+    }
+
+    private boolean isRead() {
+        return figures.hasLiveMember() ? figures.hasBegunToRead() : memberCommits();
+    }
+
+    private boolean memberCommits() {
+        return memberWithoutProgress.compareTo(rhythm.blockedAfter(false)) < 0;
+    }
+
+    private String whyUnknown() {
+        if (backlog.isPresent()) {
+            return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
+        }
+        boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
+        return group.application()
+                .observed()
+                .whyIncomplete()
+                .or(group.facts()::whyUnknown)
+                .orElse(isUncommitted ? UNCOMMITTED : NO_OFFSETS);
+    }
+
+    /** Returns the state with its evidence. */
+    PartitionOffsets snapshot() {
+        PartitionState state = state();
+        PartitionProgress progress = figures.progress();
+        Uptime now = group.now();
+        return PartitionOffsets.builder(facts.name(), state)
+                .whyUnknown(
+                        state == PartitionState.UNKNOWN || backlog.isEmpty()
+                                ? Optional.of(whyUnknown())
+                                : Optional.empty())
+                .member(figures.partition().member().map(Member::id))
+                .readAt(now.toOptional(progress.readAt()).orElse(Instant.EPOCH))
+                .readElsewhere(progress.isReadElsewhere())
+                .commit(facts.commit()
+                        .filter(any -> facts.committed() >= 0)
+                        .map(commit ->
+                                new Commit(commit.offset(), commit.since(), progress.lastMove() == Move.ADVANCED)))
+                .log(facts.log())
+                .backlog(backlog)
+                .unknownSince(
+                        backlog.isEmpty() && figures.isKnown()
+                                ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
+                                : Optional.empty())
+                .consumedPerSecond(figures.consumedPerSecond())
+                .arrivingPerSecond(figures.arrivingPerSecond())
+                .eventDelay(figures.eventDelay())
+                .trend(memberCommits() ? figures.trend() : Optional.empty())
+                .blockage(
+                        state == PartitionState.BLOCKED
+                                ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
+                                : Optional.empty())
+                .openTransaction(
+                        facts.log().filter(any -> state == PartitionState.HELD).map(this::openTransaction))
+                .loss(progress.gap().map(gap -> new Loss(gap.from(), gap.to(), now.toInstant(gap.noticedAt()))))
+                .build();
+    }
+
+    private OpenTransaction openTransaction(Log log) {
+        return new OpenTransaction(
+                log.readableEnd(),
+                figures.transactionAge(),
+                facts.transaction()
+                        .filter(each -> each.offset() == log.readableEnd())
+                        .flatMap(PartitionFacts.Transaction::transactionalId));
+    }
+}

@@ -1,0 +1,286 @@
+package dev.topoxy.filters.application;
+
+import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.application.PartitionProgress.Condition;
+import dev.topoxy.filters.application.PartitionProgress.Move;
+import dev.topoxy.filters.offset.OffsetCurve;
+import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
+final class PartitionFigures {
+    private static final long SHORTEST_TREND_MS = 20_000;
+
+    private final ReadPartition partition;
+    private final PartitionFacts facts;
+    private final Position position;
+    private final PartitionProgress progress;
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+
+    PartitionFigures(
+            ReadPartition partition,
+            Position position,
+            PartitionProgress progress,
+            GroupSituation group,
+            CommitRhythm rhythm) {
+        this.partition = partition;
+        this.facts = partition.facts();
+        this.position = position;
+        this.progress = progress;
+        this.group = group;
+        this.rhythm = rhythm;
+    }
+
+    /** Records which conditions hold after a move. All other methods rely on that. */
+    void noteConditions(Move move) {
+        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        long offeredAt = steady(facts.offeredAt());
+        progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
+        progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
+
+        boolean isWaiting = recordsBefore(readableEnd()) > 0;
+        facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
+        progress.note(Condition.WAITING, isWaiting, endKnownAt());
+        if (move != Move.NONE) {
+            progress.notBefore(
+                    Condition.WAITING,
+                    Math.max(
+                            progress.movedAt(),
+                            endKnownAt() - Patience.OFFSETS.duration().toMillis()));
+        }
+
+        long now = group.observedUntil();
+        boolean isRead = hasLiveMember() && hasBegunToRead() && !isRestoring();
+        progress.note(Condition.READING, isRead && memberIs(MemberState.RUNNING) && !isIdle(), now);
+        progress.note(Condition.OVERDUE, isRead && isCurrent() && overdue() > Position.LIKELY_MARKERS, now);
+    }
+
+    private long steady(Optional<Instant> time) {
+        return time.map(group.now()::toMillis).orElse(Uptime.NEVER);
+    }
+
+    ReadPartition partition() {
+        return partition;
+    }
+
+    PartitionProgress progress() {
+        return progress;
+    }
+
+    boolean memberIs(MemberState state) {
+        return partition.member().map(group.application()::stateOf).equals(Optional.of(state));
+    }
+
+    boolean hasLiveMember() {
+        return memberIs(MemberState.RUNNING) || memberIs(MemberState.JOINING);
+    }
+
+    /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
+    boolean hasBegunToRead() {
+        long usedAt = Math.max(steady(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+        return facts.lookup()
+                .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
+                .isEmpty();
+    }
+
+    boolean isRestoring() {
+        boolean isUnread = facts.fetch().isEmpty() || !hasBegunToRead();
+        return group.reportsRestore(facts) || (group.hasLiveMembers() && isUnread && group.readsChangelogOf(facts));
+    }
+
+    /** Some consumers leave their last records uncommitted until more arrive. */
+    private boolean isIdle() {
+        return partition.isFetched(group)
+                && hasFetchedAll()
+                && progress.ends()
+                                .perSecond(
+                                        Patience.OFFSETS.duration().toMillis(),
+                                        progress.ends().lastTime())
+                                .orElse(0)
+                        == 0;
+    }
+
+    /** Returns whether the group has fetched all that it can read. */
+    boolean hasFetchedAll() {
+        return Math.max(
+                        progress.offset(),
+                        facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L))
+                >= readableEnd();
+    }
+
+    private long readableEnd() {
+        return facts.log().map(PartitionFacts.Log::readableEnd).orElse(-1L);
+    }
+
+    private long recordsBefore(long end) {
+        return progress.offset() < 0 ? 0 : position.records(progress.offset(), end);
+    }
+
+    /** Returns the records that wait, as far as the end is known. There may be more. */
+    long records() {
+        return recordsBefore(facts.log().map(PartitionFacts.Log::end).orElse(-1L));
+    }
+
+    long endKnownAt() {
+        return steady(facts.log().map(PartitionFacts.Log::knownAt));
+    }
+
+    /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
+    long commitKnownAt() {
+        if (progress.holds(Condition.COMMIT_UNDECIDED)) {
+            return progress.since(Condition.COMMIT_UNDECIDED);
+        }
+        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        return isAttended()
+                ? group.now().millis()
+                : Math.max(confirmedAt, steady(facts.fetch().map(PartitionFacts.Fetch::at)));
+    }
+
+    /** Returns whether a live member has the partition, and its commits are seen. A released proxy may not share them. */
+    boolean isAttended() {
+        return hasLiveMember()
+                && !partition.isGuessed()
+                && facts.lastClient().or(facts::committer).isPresent();
+    }
+
+    boolean isKnown() {
+        return progress.offset() >= 0 && facts.log().isPresent();
+    }
+
+    boolean isCurrent() {
+        return isKnown() && group.isCurrent(commitKnownAt()) && group.isCurrent(endKnownAt());
+    }
+
+    /** Returns for how long records have waited without any progress of the group. */
+    Duration stalled() {
+        long since = progress.since(Condition.WAITING);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, group.observedUntil() - since));
+    }
+
+    /** Returns for how long one running member could have processed the waiting records, and has not. */
+    Duration unprocessedFor() {
+        return group.observedSince(progress.since(Condition.WAITING, Condition.READING));
+    }
+
+    /** Returns for how long the transaction at the last stable offset has been open. */
+    Duration transactionAge() {
+        long since = progress.since(Condition.TRANSACTION_OPEN);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, endKnownAt() - since));
+    }
+
+    /** Returns the age from which an open transaction holds back the partition. */
+    Duration transactionPatience() {
+        return Patience.TRANSACTION.orLonger(progress.usualTransaction().multipliedBy(2));
+    }
+
+    /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
+    private long overdue() {
+        long commitDue = group.observedUntil()
+                - rhythm.interval().plus(Application.INTERVAL).toMillis();
+        long arrivedBy = Math.max(progress.advancedAt(), commitDue)
+                - Patience.OVERDUE.duration().toMillis();
+        return recordsBefore(Math.min(readableEnd(), (long) progress.ends().at(arrivedBy)));
+    }
+
+    private long ageMillis() {
+        long now = group.now().millis();
+        return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
+    }
+
+    Optional<Backlog> backlog() {
+        boolean mayBeMarkers = facts.fetch().isEmpty() && records() <= Position.LIKELY_MARKERS;
+        return isCurrent()
+                ? Optional.of(new Backlog(
+                        progress.offset(),
+                        records(),
+                        mayBeMarkers ? 0 : overdue(),
+                        Duration.ofMillis(ageMillis()),
+                        stalled(),
+                        mayBeMarkers))
+                : Optional.empty();
+    }
+
+    /** Returns how far Kafka Streams is behind by the timestamps of its records. */
+    Optional<Duration> eventDelay() {
+        return facts.commit()
+                .filter(commit -> commit.streamTime() >= 0 && isCurrent())
+                .map(commit -> records() == 0
+                        ? Duration.ZERO
+                        : stalled().plusMillis(Math.max(0, commit.since().toEpochMilli() - commit.streamTime())));
+    }
+
+    /** Returns whether the group has advanced more than once without a proxy. */
+    boolean advancesElsewhere() {
+        return progress.isReadElsewhere() && progress.advancedAt() > progress.readAt();
+    }
+
+    OptionalDouble consumedPerSecond() {
+        if (!group.isCurrent(commitKnownAt()) || isBetweenRareCommits()) {
+            return OptionalDouble.empty();
+        }
+        boolean hasStopped =
+                !hasLiveMember() && !advancesElsewhere() && isLate(Math.max(progress.readAt(), progress.advancedAt()));
+        return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
+    }
+
+    /** A consumer that fetches, and rarely commits, does not reveal its rate. */
+    private boolean isBetweenRareCommits() {
+        return stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
+                && isLate(progress.advancedAt())
+                && partition.isFetched(group)
+                && progress.holds(Condition.READING)
+                && unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    private boolean isLate(long time) {
+        return group.observedUntil() - time > rhythm.late().toMillis();
+    }
+
+    /** The window ends at the last commit, unless the next one is late. */
+    private OptionalDouble progressPerSecond() {
+        OffsetCurve positions = progress.positions();
+        return stalled().compareTo(rhythm.blockedAfter(false)) >= 0
+                ? OptionalDouble.of(0)
+                : inRecords(positions.perSecond(
+                        rhythm.window(),
+                        Math.max(
+                                positions.lastTime(),
+                                group.observedUntil() - rhythm.late().toMillis())));
+    }
+
+    OptionalDouble arrivingPerSecond() {
+        return group.isCurrent(endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
+    }
+
+    private OptionalDouble growthPerSecond(long window) {
+        return inRecords(progress.ends().perSecond(window, progress.ends().lastTime()));
+    }
+
+    /** Short transactions can spend every other offset on a marker. */
+    private OptionalDouble inRecords(OptionalDouble offsets) {
+        double share = facts.fetch().map(PartitionFacts.Fetch::recordShare).orElse(1.0);
+        return offsets.stream().map(each -> each * share).findFirst();
+    }
+
+    /**
+     * Returns the recent rates while records are overdue. The older they are, the longer the input is averaged. That
+     * bridges the lulls between bursts, and leaves out the one burst that the group is working off.
+     */
+    Optional<Trend> trend() {
+        long window = Math.min(Patience.TREND.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3));
+        OptionalDouble arriving = growthPerSecond(window);
+        OptionalDouble consumed = progressPerSecond();
+        return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
+                ? Optional.of(new Trend(
+                        group.observedSince(progress.since(Condition.OVERDUE)),
+                        arriving.getAsDouble(),
+                        consumed.getAsDouble()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.topoxy.filters.offset;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What this proxy has seen of the fetches of a group in one partition. Allocates nothing for them. Not thread-safe. */
+final class TrackedFetch {
+    /** Weight that the counts of offsets keep from one tick to the next. */
+    private static final float DECAY = 0.9f;
+
+    private String clientId = "";
+    private transient @Nullable FetchSession session;
+    private long offset = -1;
+    private long fetchedAt = Uptime.NEVER;
+
+    private long seekOffset = -1;
+    private long seekAt = Uptime.NEVER;
+    private boolean seekAfterError;
+
+    /** The offset that the broker has rejected as out of range, until it serves a fetch. */
+    private long rejected = -1;
+
+    private long recordsTo = -1;
+    private float recordOffsets;
+    private float emptyOffsets;
+
+    boolean hasOffset() {
+        return offset >= 0;
+    }
+
+    /** Records a request for records. Returns whether it is from another client than the last one. */
+    boolean requested(long from, String client, FetchSession in, long now) {
+        boolean jumped = rejected >= 0 && from != offset && from != rejected;
+        if (jumped || offset < 0 || from < seekOffset) {
+            seekOffset = from;
+            seekAt = now;
+            seekAfterError = jumped;
+            recordsTo = Math.min(recordsTo, from);
+        }
+        offset = from;
+        session = in;
+        fetchedAt = now;
+        if (client.equals(clientId)) {
+            return false;
+        }
+        clientId = client;
+        return true;
+    }
+
+    void outOfRange() {
+        rejected = offset;
+    }
+
+    /** Records that the broker has served a fetch. Returns the offset that it had rejected before, or -1. */
+    long served() {
+        long before = rejected;
+        rejected = -1;
+        return before;
+    }
+
+    /**
+     * Records a fetched batch.
+     *
+     * @param to the offset after the batch
+     * @param delivered false for a marker, and for aborted records that the consumer skips
+     */
+    void batch(long from, long to, boolean delivered) {
+        if (delivered) {
+            recordsTo = to;
+            recordOffsets += (float) (to - from);
+        } else {
+            emptyOffsets += (float) (to - from);
+        }
+    }
+
+    /** Records that there may be records up to an offset. */
+    void mayHaveRecordsTo(long end) {
+        recordsTo = end;
+    }
+
+    /** Returns the last time at which a response would have reported a change of the partition. */
+    long confirmedAt() {
+        return session == null ? Uptime.NEVER : session.answeredAt();
+    }
+
+    /** Returns the last time at which a fetch included the partition. */
+    long fetchedAt() {
+        return Math.max(fetchedAt, confirmedAt());
+    }
+
+    /** Records that a session no longer includes the partition. */
+    void leave(FetchSession left) {
+        if (session == left) {
+            fetchedAt = fetchedAt();
+            session = null;
+        }
+    }
+
+    /** Lets older batches count less. */
+    void tick() {
+        if (recordOffsets + emptyOffsets > 10) {
+            recordOffsets *= DECAY;
+            emptyOffsets *= DECAY;
+        }
+    }
+
+    Optional<PartitionFacts.Fetch> fetch(Uptime now) {
+        return now.toOptional(fetchedAt())
+                .map(time -> new PartitionFacts.Fetch(
+                        clientId,
+                        offset,
+                        time,
+                        time.toEpochMilli(),
+                        new PartitionFacts.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
+                        recordsTo,
+                        emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets)));
+    }
+}
