@@ -216,12 +216,9 @@ public final class Applications {
         return metrics;
     }
 
-    /**
-     * Notes that the process was paused, or that its clock has jumped. All applications then seem silent and stuck, so
-     * no new problems are reported for a minute.
-     */
-    void interrupted() {
-        problems.interrupted(clock.instant());
+    /** Notes that the process runs, so that a pause can be noticed. */
+    void tick() {
+        fleet.groups().pauses().tick();
     }
 
     /** Looks for problems in all applications. Must be called at regular intervals. May block to read descriptions. */
@@ -237,8 +234,7 @@ public final class Applications {
         names.addAll(problems.applications());
         offsets.recall(groups, names);
         Lineage lineage = new Lineage(groups, metrics, names);
-        // Without current summaries, the applications of other proxies would seem to have stopped.
-        names.removeIf(name -> fleet.mayBeOutdated(name) && !fleet.hasClientsHere(name));
+
         Set<String> working = new HashSet<>();
         for (String name : names) {
             turnover.update(name);
@@ -334,7 +330,7 @@ public final class Applications {
     }
 
     private boolean knowsMembers(String name) {
-        return groupsShare.shortage().isEmpty() && !fleet.mayBeOutdated(name);
+        return groupsShare.shortage().isEmpty();
     }
 
     /** Returns the problems of an application, the leading one first. */

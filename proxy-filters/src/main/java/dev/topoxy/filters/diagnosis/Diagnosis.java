@@ -47,6 +47,10 @@ public final class Diagnosis {
         if (application.discovered().isPresent()) {
             return DiscoveryDiagnosis.of(application, application.discovered().get());
         }
+        if (!application.observed().isComplete()) {
+            // All other rules conclude something from what has not happened.
+            return ErrorDiagnosis.of(application);
+        }
         return Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
                 .flatMap(rule -> rule.find(application).stream())
                 .toList();
@@ -54,7 +58,8 @@ public final class Diagnosis {
 
     /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
     public static boolean isWorking(Application application) {
-        return (application.hasLiveMembers()
+        return application.observed().isComplete()
+                && (application.hasLiveMembers()
                         || (application.membership().equals(Membership.NONE) && !isStopped(application)))
                 // A client that reads the same records again and again reports a rate, too.
                 && (application.offsets().isKeepingUp(application.time())

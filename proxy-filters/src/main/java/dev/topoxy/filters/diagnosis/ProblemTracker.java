@@ -3,9 +3,9 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -15,20 +15,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 public final class ProblemTracker {
 
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    /** Time that applications get to join again and commit, after the proxy has missed some time. */
-    private static final Duration CATCH_UP = Duration.ofMinutes(1);
-
     private final BoundedMap<String, ProblemHistory> histories;
     private final DropRhythm drops;
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
     private volatile Set<String> working = Set.of();
-    private Instant interruptedAt = Instant.EPOCH;
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = new BoundedMap<>(share, EXPIRY, nanoTime);
@@ -40,18 +37,18 @@ public final class ProblemTracker {
         listeners.add(listener);
     }
 
-    /** Ignores new problems for a while. */
-    public void interrupted(Instant time) {
-        interruptedAt = time;
-    }
-
     /** Records the problems that an application has now, and tells the listeners what has changed. */
     public void update(Application application, List<Problem> found, Lineage lineage) {
         String name = application.name();
         ProblemHistory before = history(name);
-        boolean catchingUp = application.time().isBefore(interruptedAt.plus(CATCH_UP));
+        boolean catchingUp =
+                !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+        // While facts are missing, nothing shows that a problem has ended.
+        Stream<Problem> kept = before.reported().stream()
+                .filter(problem -> !application.observed().isComplete()
+                        && found.stream().noneMatch(other -> other.kind() == problem.kind()));
         ProblemHistory after = before.after(
-                found.stream()
+                Stream.concat(found.stream(), kept)
                         .filter(problem -> problem.kind() != Kind.RECORDS_DROPPED || !drops.haveEnded(application))
                         // A loss is no illusion of the pause, and may be over before the others are reported again.
                         .filter(problem -> !catchingUp

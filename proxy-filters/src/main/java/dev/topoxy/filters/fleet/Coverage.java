@@ -42,6 +42,16 @@ final class Coverage {
 
     private long allSinceNanos;
 
+    /** Since when there was no gap, and up to when nothing was missed before that. */
+    private long resumedNanos;
+
+    private long completeUntilNanos;
+    private boolean hasHadGap;
+    private boolean hasStarted;
+
+    /** Why no proxy can write, while that is so. */
+    private Optional<String> outage = Optional.empty();
+
     /**
      * Creates the coverage of a proxy that does not read yet.
      *
@@ -54,6 +64,8 @@ final class Coverage {
         this.nanoTime = nanoTime;
         askedNanos = nanoTime.getAsLong() - DEMAND.toNanos() - 1;
         confirmedNanos = askedNanos;
+        resumedNanos = nanoTime.getAsLong();
+        completeUntilNanos = resumedNanos;
     }
 
     /** Notes that someone wants to see the groups of other proxies. */
@@ -78,7 +90,14 @@ final class Coverage {
     /** Notes that the summaries of these groups arrive. */
     synchronized void receiving(Interest interest) {
         long now = nanoTime.getAsLong();
-        boolean gap = !isWithin(confirmedNanos, MAX_SILENCE);
+        boolean gap = outage.isPresent() || !isWithin(confirmedNanos, MAX_SILENCE);
+        if (gap) {
+            completeUntilNanos = completeUntil();
+            resumedNanos = now;
+            hasHadGap = hasStarted;
+        }
+        hasStarted = true;
+        outage = Optional.empty();
         if (gap || !interest.groupIds().stream().allMatch(receiving::includes)) {
             ownSinceNanos = now;
         }
@@ -89,12 +108,40 @@ final class Coverage {
         confirmedNanos = now;
     }
 
+    /** Notes that no summaries can arrive, until {@link #receiving} is called again. */
+    synchronized void cutOff(String reason) {
+        completeUntilNanos = completeUntil();
+        outage = Optional.of(reason);
+    }
+
+    /**
+     * Returns the time up to which a proxy that has sent no summary was really silent. It stands still during a gap, and for a
+     * round after it.
+     */
+    synchronized long completeUntil() {
+        long end =
+                isWithin(confirmedNanos, MAX_SILENCE) ? nanoTime.getAsLong() : confirmedNanos + MAX_SILENCE.toNanos();
+        return outage.isEmpty() && end - resumedNanos > round.toNanos() ? end : completeUntilNanos;
+    }
+
+    /** Returns whether summaries arrive, and have done so without a gap since this proxy has started. */
+    synchronized boolean isUninterrupted() {
+        return !hasHadGap && !isCutOff();
+    }
+
+    synchronized boolean isCutOff() {
+        return outage.isPresent() || !isWithin(confirmedNanos, MAX_SILENCE);
+    }
+
     /**
      * Returns why summaries may be missing, as sentences for the user.
      *
      * @param all whether to consider all groups, or only those with clients at this proxy
      */
     synchronized Optional<String> whyIncomplete(boolean all) {
+        if (outage.isPresent()) {
+            return outage;
+        }
         if (!isWithin(confirmedNanos, MAX_SILENCE)) {
             return Optional.of(
                     "The summaries of other proxies do not arrive. If that lasts, see the log for the cause.");

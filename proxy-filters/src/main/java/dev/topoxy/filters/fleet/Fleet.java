@@ -8,6 +8,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -16,13 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /**
  * The groups of a cluster, as this proxy and others see them. {@link FleetExchange} delivers the summaries of the others.
- * A summary replaces the previous one of the same proxy, and becomes old if no other follows. The members of an old
+ * A summary replaces the previous one of the same proxy, and becomes old if no other follows although it could. The members of an old
  * summary stay until their sessions end. Thread-safe.
  */
 public final class Fleet {
@@ -32,11 +34,15 @@ public final class Fleet {
     /** Time after the expiry of a summary within which the broker reassigns the tasks of dead members. */
     private static final Duration TAKEOVER = Duration.ofSeconds(90);
 
+    /** The end of the last pause of a proxy. */
+    private record Pause(Instant resumedAt) {}
+
     private final GroupRegistry groups;
     private final Sections sections = new Sections();
     private final HeapShare share;
     private final LongSupplier nanoTime;
     private final Summaries summaries;
+    private final Shared<Pause> pauses;
 
     private volatile Duration interval;
     private volatile boolean expectsOthers;
@@ -66,6 +72,7 @@ public final class Fleet {
         summaries = new Summaries(share.part(2), nanoTime);
         lastReceivedNanos = longAgo();
         lastIgnoredNanos = longAgo();
+        pauses = share("pause", Pause.class, new Shared.Source<>(Set::of, this::pauseHere));
     }
 
     /** Creates a fleet that consists only of this proxy. */
@@ -132,7 +139,7 @@ public final class Fleet {
     public Membership membership(String groupId) {
         Membership observed = observedMembership(groupId);
         List<Member> unobserved = membersOf(groupId, summary -> !isCurrent(summary));
-        return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, groups.now());
+        return unobserved.isEmpty() ? observed : observed.withUnobserved(unobserved, observedUntil(groupId));
     }
 
     /** Returns a membership without the members of proxies that have vanished. */
@@ -152,13 +159,37 @@ public final class Fleet {
 
     /** Returns the time for which this proxy has the facts of all proxies that carry a group. */
     public ObservedPeriod observed(String groupId) {
+        Instant from = pauses.all(groupId).stream()
+                .map(Pause::resumedAt)
+                .reduce(groups.pauses().resumedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        return new ObservedPeriod(from, observedUntil(groupId), whyUnobserved(groupId));
+    }
+
+    private Optional<Pause> pauseHere(String groupId) {
+        return Optional.of(groups.pauses().resumedAt())
+                .filter(time -> time.isAfter(Instant.EPOCH) && groups.hasAcceptedMembers(groupId))
+                .map(Pause::new);
+    }
+
+    private Instant observedUntil(String groupId) {
         Duration oldest = summaries
                 .of(groupId)
                 .filter(this::isCurrent)
                 .map(this::age)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        return ObservedPeriod.until(groups.now().minus(oldest));
+        return groups.now().minus(oldest);
+    }
+
+    /** Returns why this proxy may have missed the latest summaries of the others that have seen a group. */
+    private Optional<String> whyUnobserved(String groupId) {
+        if (summaries.of(groupId).findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isHere = hasClientsHere(groupId);
+        // A sidecar may restart with its crashing instance so often that it never sees a whole round.
+        return coverage.filter(reading -> !isHere || !reading.isUninterrupted())
+                .flatMap(reading -> reading.whyIncomplete(!isHere));
     }
 
     private List<Member> membersOf(String groupId, Predicate<Summary> selection) {
@@ -217,16 +248,6 @@ public final class Fleet {
                 : Optional.empty();
     }
 
-    /**
-     * Returns whether other proxies have seen the group, and this one may have missed their latest summaries. That they
-     * seem to be gone then says nothing about the group.
-     */
-    public boolean mayBeOutdated(String groupId) {
-        return summaries.of(groupId).findAny().isPresent()
-                && coverage.flatMap(reading -> reading.whyIncomplete(!hasClientsHere(groupId)))
-                        .isPresent();
-    }
-
     /** Returns whether clients of the group have used this proxy. */
     public boolean hasClientsHere(String groupId) {
         return groups.membership(groupId).isPresent() || sections.hasGroup(groupId);
@@ -261,7 +282,8 @@ public final class Fleet {
     }
 
     private boolean isCurrent(Summary summary) {
-        return isRecent(summary.receivedNanos());
+        long completeUntil = coverage.map(Coverage::completeUntil).orElseGet(nanoTime::getAsLong);
+        return completeUntil - summary.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
     }
 
     private boolean isRecent(long nanos) {

@@ -56,7 +56,11 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     /** Limit for a summary after inflating, even with a large heap share. */
     private static final int MAX_SUMMARY_BYTES = 20 << 20;
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /** Time for the last summaries, which may have to wait for a round in progress on a busy machine. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
+
+    /** The same if they will probably not arrive. */
+    private static final Duration CLOSE_TIMEOUT_IF_CUT_OFF = Duration.ofSeconds(1);
 
     private final RateLimitedLog log =
             new RateLimitedLog(LoggerFactory.getLogger(FleetExchange.class), Duration.ofHours(1));
@@ -232,6 +236,11 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     }
 
     @Override
+    public void cutOff(String reason) {
+        coverage.cutOff(reason);
+    }
+
+    @Override
     public void skippedOwn() {
         fleet.messageReceived();
     }
@@ -297,7 +306,9 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     @Override
     public void close() {
         sender.ifPresent(queue -> {
-            queue.executeAndWait(() -> transport.ifPresent(this::send), CLOSE_TIMEOUT);
+            queue.executeAndWait(
+                    () -> transport.ifPresent(this::send),
+                    coverage.isCutOff() ? CLOSE_TIMEOUT_IF_CUT_OFF : CLOSE_TIMEOUT);
             queue.close();
         });
         transport.ifPresent(FleetTransport::close);

@@ -19,6 +19,10 @@ public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncom
         return new ObservedPeriod(Instant.EPOCH, now, Optional.empty());
     }
 
+    public boolean isComplete() {
+        return whyIncomplete.isEmpty();
+    }
+
     /** Returns how much of this period lies after a time. */
     public Duration since(Instant time) {
         Duration observed = Duration.between(time.isAfter(from) ? time : from, to);

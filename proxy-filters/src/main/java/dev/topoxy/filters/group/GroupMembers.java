@@ -290,6 +290,11 @@ public final class GroupMembers {
         schedule.shift(millis);
     }
 
+    /** Records the end of a pause of this proxy, which could see no heartbeats meanwhile. */
+    synchronized void resumed(Instant time) {
+        seats.matching(any -> true).forEach(seat -> seat.presence().restartSession(time));
+    }
+
     private void sweepIfDue(Duration interval, Instant now) {
         if (!now.isBefore(lastSweep.plus(interval)) || now.isBefore(lastSweep)) {
             removeExpired(now);

@@ -43,6 +43,7 @@ public final class GroupRegistry implements Feature {
     private final InstantSource clock;
     private final List<Consumer<MemberEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Memberships memberships;
+    private final PauseDetector pauses;
 
     /** Creates an empty registry that uses the system's time for members and rebalances. */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime) {
@@ -57,7 +58,8 @@ public final class GroupRegistry implements Feature {
      * @param clock the clock for members and rebalances
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
-        this.memberships = new Memberships(share, nanoTime, clock);
+        this.pauses = new PauseDetector(clock);
+        this.memberships = new Memberships(share, nanoTime, clock, pauses);
         this.accepted = new AcceptedMembers(share, nanoTime);
         this.instances = new Instances(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
@@ -148,6 +150,10 @@ public final class GroupRegistry implements Feature {
     /** Returns the members that have proven their membership on a connection. */
     public AcceptedMembers accepted() {
         return accepted;
+    }
+
+    public PauseDetector pauses() {
+        return pauses;
     }
 
     public Instances instances() {

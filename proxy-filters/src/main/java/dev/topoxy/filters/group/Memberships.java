@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /**
  * The members of all groups of a cluster, with any protocol. A group stays for a week after its last heartbeat, like its
  * offsets at the broker, unless it was short-lived. Each access first follows a jump of the wall clock, so that members
- * expire by the steady one. Thread-safe.
+ * expire by the steady one, and restarts their sessions after a pause. Thread-safe.
  */
 final class Memberships {
 
@@ -60,6 +60,8 @@ final class Memberships {
         /** By how many milliseconds the wall clock was ahead of the steady one, for the times of the members. */
         private long clockOffset;
 
+        private Instant resumedAt = Instant.EPOCH;
+
         private Entry(String groupId, long now, long clockOffset) {
             this.clockOffset = clockOffset;
             firstSeen = now;
@@ -67,10 +69,14 @@ final class Memberships {
             isSingleUse = SINGLE_USE.matcher(groupId).matches();
         }
 
-        private synchronized Entry follow(long offset) {
+        private synchronized Entry follow(long offset, Instant resumed) {
             if (Math.abs(offset - clockOffset) >= MIN_JUMP_MS) {
                 members.clockJumped(offset - clockOffset);
                 clockOffset = offset;
+            }
+            if (!resumed.equals(resumedAt)) {
+                members.resumed(resumed);
+                resumedAt = resumed;
             }
             return this;
         }
@@ -101,12 +107,18 @@ final class Memberships {
     private final BoundedMap<String, Entry> others;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
+    private final PauseDetector pauses;
 
-    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
+    Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
         this.applications = new BoundedMap<>(share, RETENTION, nanoTime);
         this.others = new BoundedMap<>(share.part(CONSUMER_SHARE_DIVISOR), RETENTION, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
+        this.pauses = pauses;
+    }
+
+    private Entry upToDate(Entry entry) {
+        return entry.follow(clockOffset(), pauses.resumedAt());
     }
 
     private long clockOffset() {
@@ -152,7 +164,7 @@ final class Memberships {
             });
         } else {
             known.lastSeen = nanoTime.getAsLong();
-            known.follow(clockOffset()).members.accepted(event, now);
+            upToDate(known).members.accepted(event, now);
         }
     }
 
@@ -174,7 +186,7 @@ final class Memberships {
     Optional<Entry> find(String groupId) {
         return Optional.ofNullable(applications.get(groupId))
                 .or(() -> Optional.ofNullable(others.get(groupId)))
-                .map(entry -> entry.follow(clockOffset()));
+                .map(this::upToDate);
     }
 
     /** Changes the layout of a known group, unless the new one is too large. */
@@ -223,7 +235,7 @@ final class Memberships {
         long time = nanoTime.getAsLong();
         int stopped = 0;
         for (Map.Entry<String, Entry> group : newestFirst) {
-            Entry entry = group.getValue().follow(clockOffset());
+            Entry entry = upToDate(group.getValue());
             boolean isOld = !entry.isApplication() && time - entry.lastSeen > SHORT.toNanos();
             boolean hasStopped = entry.isShortLived() && !entry.isForeign && entry.members.count(now) == 0;
             if (entry.isForeign ? isOld : hasStopped && (isOld || ++stopped > MAX_SHORT_LIVED)) {

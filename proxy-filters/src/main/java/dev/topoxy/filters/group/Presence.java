@@ -74,6 +74,10 @@ final class Presence {
         }
     }
 
+    void restartSession(Instant time) {
+        sessionStart = time.toEpochMilli();
+    }
+
     /** Keeps the age of all times when the clock has jumped. */
     void shift(long millis) {
         lastSeen += millis;

@@ -3,8 +3,8 @@ package dev.topoxy.filters.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.application.MemberState;
+import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -223,6 +223,18 @@ class FleetTest {
                 .flatExtracting(Rebalance::members)
                 .containsExactly("a");
         Heartbeats.leave(one.groups, GROUP, "a");
+        assertThat(one.removals()).isEmpty();
+    }
+
+    @Test
+    void the_pause_of_a_proxy_is_shared_and_lets_no_member_time_out() throws IOException {
+        other.heartbeat("b", 0, 1);
+        other.groups.pauses().tick();
+        pass(300);
+        exchange();
+
+        assertThat(one.fleet.observed(GROUP).from()).isEqualTo(now);
+        assertThat(one.states()).isEqualTo(Map.of("b", MemberState.RUNNING));
         assertThat(one.removals()).isEmpty();
     }
 

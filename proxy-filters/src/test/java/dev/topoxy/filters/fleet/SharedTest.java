@@ -183,9 +183,50 @@ class SharedTest {
             pass(Duration.ofSeconds(5));
             coverage.receiving(Interest.ALL);
         }
-        assertThat(viewer.fleet.mayBeOutdated("shop")).isFalse();
+        assertThat(viewer.fleet.observed("shop").whyIncomplete()).isEmpty();
+        assertThat(viewer.shared.current("shop")).isEmpty();
 
         pass(Duration.ofSeconds(20));
-        assertThat(viewer.fleet.mayBeOutdated("shop")).isTrue();
+        assertThat(viewer.fleet.observed("shop").whyIncomplete()).isPresent();
+    }
+
+    private void read(Coverage coverage, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            coverage.receiving(Interest.ALL);
+            pass(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void time_stands_still_while_nobody_can_write_and_for_a_round_after_it() throws IOException {
+        Coverage coverage = new Coverage(Mode.VIEWER, INTERVAL, nanos::get);
+        viewer.fleet.readWith(coverage);
+        read(coverage, 20);
+        sidecar.commit("shop", 1).sendTo(viewer);
+        read(coverage, 18);
+
+        coverage.cutOff("Broker 2 is down.");
+        pass(Duration.ofMinutes(10));
+        assertThat(viewer.fleet.observed("shop"))
+                .isEqualTo(new ObservedPeriod(Instant.EPOCH, START.plusSeconds(20), Optional.of("Broker 2 is down.")));
+        assertThat(viewer.fleet.watchAll()).contains("Broker 2 is down.");
+
+        read(coverage, 10);
+        assertThat(viewer.fleet.observed("shop").isComplete()).isFalse();
+        assertThat(viewer.shared.current("shop")).hasSize(1);
+
+        read(coverage, 3);
+        assertThat(viewer.fleet.observed("shop")).isEqualTo(ObservedPeriod.until(viewer.clock.instant()));
+        assertThat(viewer.shared.current("shop")).isEmpty();
+    }
+
+    @Test
+    void a_sidecar_that_has_just_started_judges_its_own_group() throws IOException {
+        Coverage coverage = new Coverage(Mode.SIDECAR, INTERVAL, nanos::get);
+        sidecar.commit("shop", 1).fleet.readWith(coverage);
+        read(coverage, 1);
+        new Proxy(Mode.SIDECAR, Duration.ZERO).commit("shop", 2).sendTo(sidecar);
+
+        assertThat(sidecar.fleet.observed("shop").isComplete()).isTrue();
     }
 }

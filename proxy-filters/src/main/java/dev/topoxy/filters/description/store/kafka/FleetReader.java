@@ -39,6 +39,7 @@ final class FleetReader implements Reader {
     private final EndOffsets endOffsets;
     private final RecordLookup lookup;
     private final LongPredicate isOwn;
+    private final FleetOutage outage;
 
     private Interest interest = Interest.ALL;
     private boolean hasAdvised;
@@ -62,9 +63,11 @@ final class FleetReader implements Reader {
             Duration fetchWait,
             FleetLayout layout,
             LongPredicate isOwn,
+            FleetOutage outage,
             FleetTransport.Receiver receiver,
             Consumer<TopicRecord> sink) {
         this.isOwn = isOwn;
+        this.outage = outage;
         this.topic = settings.topic();
         this.layout = layout;
         this.receiver = receiver;
@@ -80,11 +83,13 @@ final class FleetReader implements Reader {
 
     @Override
     public boolean poll() {
+        Optional<String> cutOff = outage.reason();
+        cutOff.ifPresent(receiver::cutOff);
         if (System.nanoTime() - assignedNanos >= POLL.toNanos()) {
             assign();
             assignedNanos = System.nanoTime();
         }
-        if (System.nanoTime() - checkedNanos >= PROGRESS_CHECK.toNanos()) {
+        if (cutOff.isEmpty() && System.nanoTime() - checkedNanos >= PROGRESS_CHECK.toNanos()) {
             checkedNanos = System.nanoTime();
             checkProgress();
         }
@@ -139,6 +144,7 @@ final class FleetReader implements Reader {
     }
 
     private void read(ConsumerRecord<String, byte[]> record) {
+        outage.read(record.partition());
         String groupId = record.key();
         if (groupId == null) {
             return;

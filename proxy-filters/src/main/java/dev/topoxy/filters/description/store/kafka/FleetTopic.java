@@ -31,6 +31,10 @@ public final class FleetTopic implements FleetTransport {
     private final Receiver receiver;
     private final FleetLayout layout = new FleetLayout(System::nanoTime);
     private final SharedTopic topic;
+    private final FleetOutage outage;
+
+    /** Whether a message was sent since the last flush. */
+    private boolean hasSent;
 
     /** Offsets of the messages since the last flush, as records without values. */
     private final List<CompletableFuture<TopicRecord>> unindexed = new ArrayList<>();
@@ -41,13 +45,15 @@ public final class FleetTopic implements FleetTransport {
     private FleetTopic(TopicSettings settings, ProxiedCluster cluster, Duration interval, Receiver receiver) {
         this.cluster = cluster;
         this.receiver = receiver;
+        outage = new FleetOutage(
+                settings.topic(), interval, () -> TopicSetup.brokersOutOfSync(settings), System::nanoTime);
         // Pointers can lead to messages out of order, so the reader bypasses the positions of the topic.
         topic = new SharedTopic(
                 settings,
                 cluster,
                 this::pass,
                 unused -> new FleetReader(
-                        settings, fetchWait(interval), layout, indexed::contains, receiver, this::pass));
+                        settings, fetchWait(interval), layout, indexed::contains, outage, receiver, this::pass));
     }
 
     /**
@@ -94,6 +100,7 @@ public final class FleetTopic implements FleetTransport {
         if (!topic.ready().isDone()) {
             return false;
         }
+        hasSent = true;
         CompletableFuture<TopicRecord> sent =
                 write(cluster.label(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, groupId, message)));
         if (!groupId.isEmpty()) {
@@ -106,6 +113,10 @@ public final class FleetTopic implements FleetTransport {
     @Override
     public void flush() throws InterruptedException {
         indexed.clear();
+        if (!hasSent) {
+            probe();
+        }
+        hasSent = false;
         try {
             for (CompletableFuture<TopicRecord> sent : unindexed) {
                 if (!index(sent)) {
@@ -114,6 +125,13 @@ public final class FleetTopic implements FleetTransport {
             }
         } finally {
             unindexed.clear();
+        }
+    }
+
+    /** Finds out whether the topic accepts writes. All releases ignore a record without a value. */
+    private void probe() {
+        if (topic.ready().isDone() && outage.mayWrite() && receiver.interest().isAll()) {
+            var unused = writeQuietly(new ProducerRecord<>(topic.name(), FleetLayout.MESSAGES, "", null));
         }
     }
 
@@ -132,7 +150,7 @@ public final class FleetTopic implements FleetTransport {
     }
 
     private CompletableFuture<TopicRecord> write(ProducerRecord<String, byte[]> record) {
-        return topic.send(record).whenComplete((written, failure) -> {
+        return writeQuietly(record).whenComplete((written, failure) -> {
             if (failure != null) {
                 log.warn(
                         failure.getClass().getName(),
@@ -140,6 +158,14 @@ public final class FleetTopic implements FleetTransport {
                         failure.toString());
             }
         });
+    }
+
+    private CompletableFuture<TopicRecord> writeQuietly(ProducerRecord<String, byte[]> record) {
+        int partition = record.partition();
+        outage.writing(partition);
+        CompletableFuture<TopicRecord> sent = topic.send(record);
+        var unused = sent.whenComplete((written, failure) -> outage.written(partition, failure));
+        return sent;
     }
 
     @Override

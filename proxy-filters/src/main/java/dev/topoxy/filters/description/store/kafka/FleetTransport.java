@@ -35,6 +35,13 @@ public interface FleetTransport extends AutoCloseable {
 
         /** Notes that new messages of these groups arrive. Called when they change, and every five seconds while it holds. */
         default void receiving(Interest interest) {}
+
+        /**
+         * Notes that no proxy can send messages, until {@link #receiving} is called again.
+         *
+         * @param reason sentences for the user
+         */
+        default void cutOff(String reason) {}
     }
 
     /**

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -133,6 +134,24 @@ final class TopicSetup implements AutoCloseable {
                 .thenApply(limit -> limit.isEmpty() ? "unknown" : limit)
                 .exceptionally(failure -> "unknown, " + failure.getMessage())
                 .whenCompleteAsync((limit, failure) -> admin.close(CLOSE_TIMEOUT));
+    }
+
+    /** Returns the ids of the brokers whose replicas of the topic are out of sync. */
+    static CompletableFuture<List<Integer>> brokersOutOfSync(TopicSettings settings) {
+        Admin admin = settings.access().admin(settings.admin());
+        return admin.describeTopics(List.of(settings.topic()))
+                .allTopicNames()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .thenApply(topics -> topics.values().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .flatMap(partition -> partition.replicas().stream()
+                                .filter(replica -> !partition.isr().contains(replica)))
+                        .map(Node::id)
+                        .distinct()
+                        .sorted()
+                        .toList())
+                .whenCompleteAsync((brokers, failure) -> admin.close(CLOSE_TIMEOUT));
     }
 
     Uuid ensure() throws TopicUnusableException, ExecutionException, InterruptedException {
