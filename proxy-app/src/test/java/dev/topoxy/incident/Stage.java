@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
 /** The cluster and the proxies that all scenes of a run share. Thread-safe. */
 final class Stage implements AutoCloseable {
 
+    /** Static, because SLF4J returns a substitute to a second stage while the first one is initializing it. */
+    private static final Logger CLIENT_LOG = (Logger) LoggerFactory.getLogger("org.apache.kafka");
+
+    private static final @Nullable Level CLIENT_LOG_LEVEL = CLIENT_LOG.getLevel();
+
     final KafkaCluster cluster;
 
     /** Connects directly, with all rights. */
@@ -42,8 +47,6 @@ final class Stage implements AutoCloseable {
     private final Map<String, String> proxyEnvironment;
     private final Map<Route, List<Proxy>> routes = new EnumMap<>(Route.class);
     private final List<Proxy> started = new CopyOnWriteArrayList<>();
-    private final Logger clientLog = (Logger) LoggerFactory.getLogger("org.apache.kafka");
-    private final @Nullable Level clientLogLevel = clientLog.getLevel();
 
     /**
      * Starts the cluster. Proxies start when they are needed.
@@ -58,7 +61,7 @@ final class Stage implements AutoCloseable {
         admin = cluster.admin();
         producer = producer(Map.of());
         // The applications fail on purpose. Each scene reports their exceptions.
-        clientLog.setLevel(Level.OFF);
+        CLIENT_LOG.setLevel(Level.OFF);
     }
 
     /** Records the scenes that are created from now on, instead of checking what the proxies say. */
@@ -109,6 +112,6 @@ final class Stage implements AutoCloseable {
         admin.close(Duration.ZERO);
         started.forEach(proxy -> proxy.process().kill9());
         cluster.close();
-        clientLog.setLevel(clientLogLevel);
+        CLIENT_LOG.setLevel(CLIENT_LOG_LEVEL);
     }
 }
