@@ -24,6 +24,12 @@ final class Allowance {
     /** From the end of a pause, or from a start, to verdicts about what the proxy has heard. */
     private static final long SETTLING = 70_000;
 
+    /** From a start to the first heartbeats and fetches on new connections. */
+    private static final long RECONNECTING = 10_000;
+
+    /** The bound of errors and loops. A fault with a longer one shows in waiting records. */
+    private static final long ERROR_BOUND = 30_000;
+
     /** From the first heartbeat to an application in the list. */
     private static final long LISTING = 20_000;
 
@@ -68,7 +74,7 @@ final class Allowance {
      * that starts just after a round of a loop waits three periods for three rounds, where the first one waited two.
      */
     long deadline(Fault fault, Shown shown) {
-        long again = Math.max(SETTLING, (fault.at() - fault.began()) * 3 / 2 + fault.bound());
+        long again = Math.max(SETTLING, RECONNECTING + (fault.at() - fault.began()) * 3 / 2 + fault.bound());
         long deadline = disturbances(shown)
                 .filter(each -> each.until() + SETTLING > fault.began())
                 .mapToLong(each -> each.until() + (hasClients(each) ? again : SETTLING))
@@ -79,6 +85,7 @@ final class Allowance {
     /**
      * Returns whether the evidence of a fault has ended with the proxies that saw it. That is the case for an event, for an
      * application that has sent nothing since, and for errors that no running proxy has seen for the fault's bound.
+     * Waiting records are evidence that lasts, as long as the brokers can be asked for them.
      */
     boolean isEvidenceLost(Fault fault, Shown shown) {
         OptionalLong restarted = disturbances(shown)
@@ -88,6 +95,9 @@ final class Allowance {
                 .max();
         if (restarted.isEmpty()) {
             return false;
+        }
+        if (fault.lasts() && fault.bound() > ERROR_BOUND) {
+            return plan.rights() != Plan.Rights.ALL;
         }
         long latest = shown.at() - fault.bound() - summaryDelay();
         Set<Errors> evidence = errors(runs.stream(), fault.began(), fault.at() + fault.bound());
@@ -105,6 +115,13 @@ final class Allowance {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether a sidecar has only just got its first clients, or got them after an event. It did not listen before. */
+    boolean cameTooLate(Fault fault, Shown shown, long listedAt) {
+        return shown.proxy().mode() == Mode.SIDECAR
+                && listedAt > fault.at() + fault.bound()
+                && (!fault.lasts() || shown.at() < listedAt + LISTING + SUMMARY_DELAY);
+    }
+
     /** Returns how much later than two minutes after a recovery its alarms may end. A paused proxy learns of it late. */
     long endDelay(long recovery, Shown shown) {
         return summaryDelay()
@@ -114,9 +131,10 @@ final class Allowance {
                         .sum();
     }
 
-    /** Returns whether a proxy may not know yet that all is well. */
+    /** Returns whether a proxy may not know yet that all is well: after a disturbance, or while a fleet gets to know each other. */
     boolean isCalming(Shown shown) {
-        return disturbances(shown).anyMatch(each -> shown.at() < each.until() + CALMING);
+        return (plan.isFleet() && shown.at() < SETTLING)
+                || disturbances(shown).anyMatch(each -> shown.at() < each.until() + CALMING);
     }
 
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */
@@ -134,6 +152,11 @@ final class Allowance {
                         && disturbances(shown)
                                 .noneMatch(each -> each.type() == Disturbance.Type.PAUSE && each.until() > by)
                         && runs.stream().anyMatch(other -> other.runsAt(shown.at()) && other.hadHeardGroupBy(by)));
+    }
+
+    /** Returns whether an application can be in all lists, because the start and the last disturbance are long enough ago. */
+    boolean hasHadTimeToList(Shown shown) {
+        return shown.at() >= LISTING + summaryDelay() && !isSettling(shown.at());
     }
 
     /** Returns whether a proxy may answer "unknown" with a reason, because the plan has taken its right to query. */

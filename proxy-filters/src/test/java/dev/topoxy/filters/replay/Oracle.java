@@ -13,14 +13,12 @@ import dev.topoxy.filters.recording.Truth;
 import dev.topoxy.filters.replay.Violation.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -33,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  *   <li>An alarm is only right from the start of a fault until two minutes after the recovery.
  *   <li>In that time, each alarm is the fault's cause or one of its effects.
  *   <li>From the fault's bound on, the cause leads, in the expected words. An event is named once.
- *   <li>A proxy that has heard of the application lists it.
+ *   <li>A proxy that has heard of the application lists it. No answer is not quiet.
  *   <li>The status is healthy where the marks say so, and never while a fault keeps records waiting.
  * </ol>
  */
@@ -60,7 +58,7 @@ final class Oracle {
     private final Consumer<Violation> violations;
     private final List<Fault> faults;
     private final List<Trouble> troubles = new ArrayList<>();
-    private final Set<ReplayedProxy> listing = new HashSet<>();
+    private final Map<ReplayedProxy, Long> listedSince = new HashMap<>();
     private final Map<Naming, Named> events = new HashMap<>();
 
     Oracle(Recording recording, Plan plan, Allowance allowance, Consumer<Violation> violations) {
@@ -98,8 +96,8 @@ final class Oracle {
 
     void check(Shown shown) {
         if (shown.status().isPresent()) {
-            listing.add(shown.proxy());
-        } else if (mustList(shown)) {
+            listedSince.putIfAbsent(shown.proxy(), shown.at());
+        } else if (mustList(shown) || (isQuiet(shown.at()) && mustAnswer(shown) && allowance.hasHadTimeToList(shown))) {
             report(shown, Type.NO_ANSWER, "the application");
         }
         checkAlarms(shown);
@@ -116,7 +114,7 @@ final class Oracle {
     }
 
     private boolean mustList(Shown shown) {
-        return listing.contains(shown.proxy()) || allowance.hasHeardOfApplication(shown);
+        return listedSince.containsKey(shown.proxy()) || allowance.hasHeardOfApplication(shown);
     }
 
     /** A gateway or viewer that has run from the start must also name a fault that keeps the group from forming. */
@@ -150,9 +148,11 @@ final class Oracle {
         if (shown.at() >= end) {
             return shown.at() < end + allowance.endDelay(trouble.recovery, shown);
         }
-        return trouble.from <= shown.at()
-                && recording.marks(Quiet.class).stream()
-                        .noneMatch(quiet -> quiet.at() <= shown.at() && shown.at() < quiet.until());
+        return trouble.from <= shown.at() && !isQuiet(shown.at());
+    }
+
+    private boolean isQuiet(long time) {
+        return recording.marks(Quiet.class).stream().anyMatch(quiet -> quiet.at() <= time && time < quiet.until());
     }
 
     private void checkFault(Fault fault, Shown shown) {
@@ -196,7 +196,11 @@ final class Oracle {
     }
 
     private void reportUnnamed(Fault fault, Shown shown) {
-        if (mustAnswer(shown) && !allowance.excusesUnknown(shown) && !allowance.isEvidenceLost(fault, shown)) {
+        long listedAt = listedSince.getOrDefault(shown.proxy(), 0L);
+        if (mustAnswer(shown)
+                && !allowance.excusesUnknown(shown)
+                && !allowance.isEvidenceLost(fault, shown)
+                && !allowance.cameTooLate(fault, shown, listedAt)) {
             report(shown, Type.NOT_NAMED, fault.kinds() + " by " + Plan.seconds(allowance.deadline(fault, shown)));
         }
     }

@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplayedClients {
 
-    private static final Set<ApiKeys> OPENING =
-            Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
-
     private record ClientKey(int instance, String clientId) {}
 
     private final Tape tape;
@@ -146,7 +143,7 @@ final class ReplayedClients {
             if (link != null) {
                 link.response(sent);
             }
-            if (OPENING.contains(trip.api())) {
+            if (trip.opensConnection()) {
                 opening.putIfAbsent(trip.api(), trip);
             } else if ((trip.api() == ApiKeys.METADATA || trip.api() == ApiKeys.FIND_COORDINATOR)
                     && trip.errors().isEmpty()) {

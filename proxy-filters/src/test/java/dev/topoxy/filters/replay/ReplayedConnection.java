@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -50,8 +49,6 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 final class ReplayedConnection implements ClientConnection {
 
     private static final FrameSink BROKER = (bytes, last) -> {};
-    private static final Set<ApiKeys> OPENING =
-            Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
     private static final SaslObserver.RawTokens NO_RAW_TOKENS = new SaslObserver.RawTokens() {
         @Override
@@ -105,7 +102,7 @@ final class ReplayedConnection implements ClientConnection {
         }
         if (!clientSettled) {
             client = clientNamed(trip.request().header().clientId());
-            clientSettled = !OPENING.contains(api);
+            clientSettled = !trip.opensConnection();
         }
         FilterChain chain = chains.get(api);
         if (chain != null && chain.isInterested() && !chain.isHandledByBroker(RecordedBrokers.APIS)) {

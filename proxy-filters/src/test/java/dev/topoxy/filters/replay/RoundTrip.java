@@ -75,8 +75,9 @@ final class RoundTrip {
         return Optional.ofNullable(response);
     }
 
-    boolean isAnsweredBy(long time) {
-        return response != null && response.at() <= time;
+    /** Returns whether this is one of the exchanges with which each connection begins. */
+    boolean opensConnection() {
+        return api() == ApiKeys.API_VERSIONS || api() == ApiKeys.SASL_HANDSHAKE || api() == ApiKeys.SASL_AUTHENTICATE;
     }
 
     /** Returns the request as it crosses the wire. Its indexes must not change. */

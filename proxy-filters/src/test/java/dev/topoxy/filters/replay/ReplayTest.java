@@ -1,0 +1,142 @@
+package dev.topoxy.filters.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.recording.Mark;
+import dev.topoxy.filters.recording.Mark.Fault;
+import dev.topoxy.filters.recording.Recording;
+import dev.topoxy.filters.recording.RecordingFiles;
+import dev.topoxy.filters.recording.WireEvent;
+import dev.topoxy.filters.replay.Plan.Disturbance;
+import dev.topoxy.filters.replay.Violation.Type;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+
+/** Shows that replays can fail, by giving real recordings wrong marks, and that they are faithful. */
+class ReplayTest {
+
+    /** A broker rejects one record, which ends the application. */
+    private static final Recording REJECTED = RecordingFiles.PROJECT.read("no-key");
+
+    private static final Fault REJECTION = REJECTED.marks(Fault.class).get(0);
+
+    @Test
+    void an_alarm_without_a_fault_fails_with_the_recording_the_layout_and_the_verdict() {
+        assertThatThrownBy(play(REJECTED)::assertRight)
+                .hasMessageStartingWith("no-key (1 gateway): FALSE_ALARM at ")
+                .hasMessageContaining("gateway-0 shows critical [record_rejected], expected no alarm");
+    }
+
+    @Test
+    void another_cause_is_wrong_and_does_not_name_the_fault() {
+        assertThat(types(play(REJECTED, rejection("access_denied", REJECTION.bound(), List.of()))))
+                .containsExactly(Type.WRONG_CAUSE, Type.NOT_NAMED);
+    }
+
+    @Test
+    void a_cause_after_its_bound_is_late() {
+        assertThat(types(play(REJECTED, rejection("record_rejected", 1, List.of()))))
+                .containsAnyOf(Type.NOT_NAMED, Type.WRONG_HEALTHY);
+    }
+
+    @Test
+    void a_cause_needs_the_expected_words() {
+        assertThat(types(play(REJECTED, rejection("record_rejected", REJECTION.bound(), List.of("another topic")))))
+                .containsExactly(Type.WRONG_WORDS);
+    }
+
+    @Test
+    void an_application_that_is_missing_is_not_quiet() {
+        Recording silence = new Recording(
+                REJECTED.name(), REJECTED.start(), REJECTED.length(), true, List.of(), REJECTED.truths(), List.of());
+
+        assertThat(types(play(silence, new Mark.Quiet(0, silence.length())))).containsExactly(Type.NO_ANSWER);
+    }
+
+    @Test
+    void an_error_that_crossed_once_is_only_excused_if_its_witness_has_ended() {
+        Tape tape = new Tape(with(REJECTED, rejection("access_denied", REJECTION.bound(), List.of())));
+        long soon = REJECTION.at() + 2_000;
+
+        assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.CRASH, soon))))
+                .doesNotContain(Type.NOT_NAMED);
+        assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.PAUSE, soon))))
+                .contains(Type.NOT_NAMED);
+    }
+
+    @Test
+    void a_restarted_proxy_learns_of_idle_partitions_from_a_full_fetch() {
+        Tape tape = Tape.named("quiet-topic");
+        List<RoundTrip> trips = tape.recording().events().stream()
+                .filter(event -> event instanceof WireEvent.Response response && response.api() == ApiKeys.FETCH)
+                .map(event -> tape.tripOf((WireEvent.Response) event))
+                .toList();
+        RoundTrip last = trips.get(trips.size() - 1);
+        assertThat(((FetchRequestData) last.request().body()).topics()).isEmpty();
+
+        RoundTrip full = FullFetch.of(last, tape.tripsOn(last.request().connection()));
+
+        FetchRequestData request = (FetchRequestData) full.request().body();
+        FetchResponseData response =
+                (FetchResponseData) full.response().orElseThrow().body();
+        List<Long> ends = tape.recording().truthAt(last.request().at()).logs().entrySet().stream()
+                .filter(log -> log.getKey().topic().equals("in.quiet-topic"))
+                .sorted(Comparator.comparing(log -> log.getKey().partition()))
+                .map(log -> log.getValue().end())
+                .toList();
+        assertThat(request.sessionEpoch()).isZero();
+        assertThat(request.topics().get(0).partitions())
+                .extracting(each -> each.fetchOffset())
+                .isEqualTo(ends);
+        assertThat(response.responses().get(0).partitions())
+                .extracting(each -> each.highWatermark())
+                .isEqualTo(ends);
+    }
+
+    private static Fault rejection(String kind, long bound, List<String> words) {
+        return new Fault(
+                REJECTION.began(),
+                REJECTION.at(),
+                bound,
+                REJECTION.until(),
+                true,
+                List.of(kind),
+                words,
+                Mark.NO_OFFSET);
+    }
+
+    private static Plan oneGateway(Tape tape, Disturbance.Type type, long at) {
+        return new Plan(
+                tape.recording().name(),
+                1,
+                List.of(Mode.GATEWAY),
+                Plan.Rights.ALL,
+                List.of(new Disturbance(type, 0, at, at + 5_000, false)));
+    }
+
+    private static Recording with(Recording recording, Mark... marks) {
+        return new Recording(
+                recording.name(),
+                recording.start(),
+                recording.length(),
+                recording.mayQuery(),
+                recording.events(),
+                recording.truths(),
+                List.of(marks));
+    }
+
+    private static Replay play(Recording recording, Mark... marks) {
+        Tape tape = new Tape(with(recording, marks));
+        return Replay.play(tape, Plan.asRecorded(tape));
+    }
+
+    private static List<Type> types(Replay replay) {
+        return replay.violations().stream().map(Violation::type).toList();
+    }
+}
