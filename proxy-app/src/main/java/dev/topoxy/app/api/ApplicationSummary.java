@@ -12,6 +12,7 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,18 @@ public record ApplicationSummary(
         }
     }
 
-    record Instances(int seen, @Nullable Integer total) {}
+    record Instances(int seen, @Nullable Integer total) {
+
+        /** Counts silent instances in the total only. */
+        static Instances of(Application application) {
+            int seen = application.liveInstances();
+            int listed = application.instances();
+            OptionalInt described = application.membership().processes();
+            return seen < listed
+                    ? new Instances(seen, Math.max(listed, described.orElse(0)))
+                    : new Instances(seen, Numbers.boxed(described));
+        }
+    }
 
     record Version(int number, Instant storedAt, @Nullable String origin) {}
 
@@ -139,9 +151,7 @@ public record ApplicationSummary(
                 Numbers.whole(application.oldestRecord()),
                 Numbers.whole(application.lagPerMinute()),
                 tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
-                new Instances(
-                        application.instances(),
-                        Numbers.boxed(application.membership().processes())),
+                Instances.of(application),
                 application.isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),
                 cluster.whyNoMetrics(application).orElse(null),

@@ -228,13 +228,16 @@ public record Application(
                 .anyMatch(known -> !known.get(known.size() - 1).equals(String.valueOf(known.size() - 1)));
     }
 
-    /** Returns the tasks that no member runs. */
+    /** Returns the tasks that have no member, or a silent one. */
     public Set<String> waitingTasks() {
-        return interruptions()
+        Stream<String> moving = interruptions()
                 .filter(any -> !membership.isPlainConsumer())
                 .filter(interruption -> interruption.reason() == Reason.MOVED)
-                .flatMap(interruption -> interruption.tasks().stream())
-                .collect(Collectors.toSet());
+                .flatMap(interruption -> interruption.tasks().stream());
+        Stream<String> unattended = membership.members().stream()
+                .filter(member -> !stateOf(member).isAlive())
+                .flatMap(member -> member.active().stream());
+        return Stream.concat(moving, unattended).collect(Collectors.toSet());
     }
 
     /** Returns the interruptions of tasks that have not ended. */
@@ -252,11 +255,22 @@ public record Application(
     }
 
     /**
-     * Returns the number of application instances that this proxy sees. Plain consumers are counted separately, because
+     * Returns the number of application instances that this proxy sees, including silent ones. Plain consumers are counted separately, because
      * their default client ids are the same in each process.
      */
     public int instances() {
-        List<Member> members = membership.members();
+        return countInstances(membership.members());
+    }
+
+    /** Returns the number of those {@link #instances} that have a member that is alive. */
+    public int liveInstances() {
+        List<Member> alive = membership.members().stream()
+                .filter(member -> stateOf(member).isAlive())
+                .toList();
+        return alive.isEmpty() && !membership.members().isEmpty() ? 0 : countInstances(alive);
+    }
+
+    private int countInstances(List<Member> members) {
         if (membership.isPlainConsumer()) {
             return members.size();
         }
@@ -302,8 +316,8 @@ public record Application(
         return membership.members().stream()
                 .filter(member -> member.clientId().equals(instance.clientId()))
                 .filter(member -> member.address().equals(address))
+                .filter(Member::hasQualifiedName)
                 .map(Member::instance)
-                .filter(listed -> listed.startsWith(instance.name() + " ("))
                 .findFirst()
                 .orElse(instance.name());
     }

@@ -16,6 +16,8 @@ public enum Patience {
             Duration.ofMinutes(1),
             "An application without a running member has stopped, and a silent member is missed."),
 
+    REMOVAL_SHOWN(Duration.ofMinutes(30), "A removed member is reported, unless others have taken over its tasks."),
+
     // Partitions.
     OFFSETS(Duration.ofSeconds(20), "An offset that no broker has confirmed is unknown."),
     COMMIT(Duration.ofSeconds(30), "A commit is due. The application's own interval counts if it is longer."),

@@ -3,6 +3,7 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -17,9 +18,6 @@ import java.util.stream.Stream;
  * like a blocked thread, and a purged repartition topic like lost records.
  */
 final class DiscoveryDiagnosis {
-
-    /** Time that a restart may take. */
-    private static final Duration RESTART = Duration.ofSeconds(45);
 
     private DiscoveryDiagnosis() {}
 
@@ -36,7 +34,7 @@ final class DiscoveryDiagnosis {
     /** Returns whether a group has had no members for longer than a restart takes. */
     static boolean isStopped(DiscoveredGroup group) {
         return group.emptySince()
-                .filter(since -> !since.plus(RESTART).isAfter(group.time()))
+                .filter(since -> Patience.RESTART.hasPassed(since, group.time()))
                 .isPresent();
     }
 

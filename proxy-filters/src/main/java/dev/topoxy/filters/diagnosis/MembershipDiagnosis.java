@@ -2,6 +2,8 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.MemberState;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
@@ -21,12 +23,6 @@ import java.util.stream.Collectors;
 
 /** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
 final class MembershipDiagnosis {
-
-    /** Time for which a removal is reported after its tasks run again, so that each proxy and reader can notice it. */
-    private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(20);
-
-    /** The same if no proxy has seen them run again. Other proxies remember a removal for longer. */
-    private static final Duration REMOVAL_SHOWN = Duration.ofMinutes(30);
 
     private final Application application;
     private final List<Problem> problems = new ArrayList<>();
@@ -102,7 +98,7 @@ final class MembershipDiagnosis {
         Instant silentSince = removal.interruptions().stream()
                 .map(Interruption::from)
                 .min(Comparator.naturalOrder())
-                .orElse(removal.time().minus(Duration.ofMinutes(1)));
+                .orElse(removal.time().minus(Patience.RESTART.duration()));
         return application.membership().rebalances().stream()
                 .filter(rebalance -> rebalance.cause() == Cause.JOINED
                         && rebalance.number() < removal.number()
@@ -117,7 +113,9 @@ final class MembershipDiagnosis {
         Instant lastChange = removal.interruptions().stream()
                 .flatMap(interruption -> interruption.to().stream())
                 .reduce(removal.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-        if (!lastChange.plus(over ? AFTER_TAKEOVER : REMOVAL_SHOWN).isAfter(application.time())) {
+        // A removal right after a pause of a proxy is an effect of that pause.
+        if ((over ? Patience.EVENT_SHOWN : Patience.REMOVAL_SHOWN).hasPassed(lastChange, application.time())
+                || !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), removal.time())) {
             return;
         }
         int tasks = removal.tasksMoved();
@@ -144,40 +142,49 @@ final class MembershipDiagnosis {
                 .atMember(removal.members().stream().findFirst()));
     }
 
+    /** Returns the tasks of a member as Kafka balances them: active and standby tasks together. */
+    private static int load(Member member) {
+        return member.tasks()
+                .map(tasks -> tasks.active().size() + tasks.standby().size())
+                .orElse(0);
+    }
+
     private void findUnevenTasks() {
         List<Member> members = application.membership().members();
         boolean settled = members.stream()
-                .allMatch(member ->
-                        member.tasks().filter(tasks -> tasks.warmup().isEmpty()).isPresent());
-        int tasks = members.stream().mapToInt(member -> member.active().size()).sum();
+                .allMatch(member -> application.stateOf(member) == MemberState.RUNNING
+                        && member.tasks()
+                                .filter(tasks -> tasks.warmup().isEmpty())
+                                .isPresent());
+        int tasks = members.stream().mapToInt(MembershipDiagnosis::load).sum();
         boolean warmingUp = application.membership().nextProbe().isPresent();
-        if (!settled || warmingUp || members.size() < 2 || tasks < members.size()) {
+        if (!settled
+                || warmingUp
+                || members.size() < 2
+                || members.stream().mapToInt(member -> member.active().size()).sum() < members.size()) {
             return;
         }
-        List<String> idle = members.stream()
-                .filter(member -> member.active().isEmpty())
-                .map(Member::instance)
-                .distinct()
-                .toList();
+        List<Member> unused =
+                members.stream().filter(member -> load(member) == 0).toList();
+        List<String> idle = unused.stream().map(Member::instance).distinct().toList();
         Member most = members.stream()
-                .max(Comparator.comparingInt(member -> member.active().size()))
+                .max(Comparator.comparingInt(MembershipDiagnosis::load))
                 .orElseThrow();
         int average = tasks / members.size();
         if (!idle.isEmpty()) {
-            long threads =
-                    members.stream().filter(member -> member.active().isEmpty()).count();
+
             problems.add(Problem.of(
                     Kind.UNEVEN_TASKS,
                     "",
-                    threads + " of " + members.size() + " threads have no tasks",
+                    unused.size() + " of " + members.size() + " threads have no tasks",
                     "The others run all " + tasks + ". Check whether " + HumanReadable.names(idle)
                             + (idle.size() == 1 ? " runs" : " run") + " the same version as the others.",
                     application.time()));
-        } else if (most.active().size() >= 2 * average + 2) {
+        } else if (load(most) >= 2 * average + 2) {
             problems.add(Problem.of(
                             Kind.UNEVEN_TASKS,
                             "",
-                            "One thread has " + most.active().size() + " of " + tasks + " tasks",
+                            "One thread has " + load(most) + " of " + tasks + " tasks",
                             "It belongs to " + most.instance() + ". The average is " + average
                                     + ". Restart this instance to spread its tasks.",
                             application.time())

@@ -5,6 +5,7 @@ import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.application.Turnover.Run;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -24,15 +25,6 @@ import java.util.stream.Stream;
 
 /** Finds applications without members. That is a problem if records wait for them. */
 final class StopDiagnosis {
-
-    /** Time that the restart of a single instance may take. */
-    private static final Duration RESTART = Duration.ofSeconds(45);
-
-    /** After an instance has ended without leaving, its successor waits for the end of the session to be accepted. */
-    private static final Duration SILENCE = Duration.ofSeconds(60);
-
-    /** Time after which a process that was stopped no longer reports metrics. */
-    private static final Duration GONE = Duration.ofSeconds(45);
 
     private final Application application;
     private final Membership membership;
@@ -74,7 +66,8 @@ final class StopDiagnosis {
     }
 
     private static boolean mayRun(Application application) {
-        return application.hasLiveMembers()
+        return !application.observed().isComplete()
+                || application.hasLiveMembers()
                 || application.offsets().runsElsewhere()
                 || application.consumedPerSecond().orElse(0) > 0;
     }
@@ -86,10 +79,10 @@ final class StopDiagnosis {
 
     private boolean isLongAgo(Instant signOfLife) {
         // A group without members, such as that of a Flink job, only shows itself when it commits.
-        Duration pause = membership.equals(Membership.NONE)
-                ? SILENCE.plus(offsets.commitInterval().multipliedBy(2))
-                : hasLeft() ? RESTART : SILENCE;
-        return !signOfLife.plus(pause).isAfter(application.time());
+        Duration pause =
+                membership.equals(Membership.NONE) ? offsets.commitInterval().multipliedBy(2) : Duration.ZERO;
+        return Patience.RESTART.isOverAfter(
+                application.observed().since(signOfLife).minus(pause));
     }
 
     private Optional<Problem> find(Instant since) {
@@ -125,7 +118,7 @@ final class StopDiagnosis {
                         .orElse(
                                 last.cause() == Cause.LEFT
                                         ? last.time()
-                                        : last.time().minus(SILENCE)));
+                                        : last.time().minus(Patience.RESTART.duration())));
         return Stream.of(
                         membership.members().stream().map(Member::lastSeen),
                         departed,
@@ -145,11 +138,13 @@ final class StopDiagnosis {
     }
 
     private boolean isStillRunning() {
-        // The last report of a process that was stopped says that it runs, too.
+        // The last report of a process that was stopped says that it runs, too. So only later ones count.
+        Instant left = departure.map(Rebalance::time).orElse(Instant.EPOCH);
         boolean reports = application.metrics().processes().stream()
                 .anyMatch(process -> process.state() != State.STOPPING
                         && process.state() != State.FAILED
-                        && process.reportedAt().isAfter(application.time().minus(GONE)));
+                        && Patience.HEARTBEAT.hasPassed(left, process.reportedAt())
+                        && !Patience.RESTART.hasPassed(process.reportedAt(), application.time()));
         return reports
                 || application.turnover().runs().stream()
                         .max(Comparator.comparing(Run::end))
@@ -160,10 +155,13 @@ final class StopDiagnosis {
     /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */
     private Optional<String> waiting() {
 
-        // Members that do not use a proxy would commit them in this time.
+        // Members that use no proxy would commit them. But a tool can only reset a group that has no members at all.
+        boolean isKnownEmpty = offsets.lastReset()
+                .filter(reset -> !Patience.RESTART.hasPassed(reset, application.time()))
+                .isPresent();
         if (backlogs()
                 .anyMatch(backlog ->
-                        backlog.holdsRecords() && backlog.stalled().compareTo(RESTART.minusSeconds(10)) >= 0)) {
+                        backlog.holdsRecords() && (isKnownEmpty || Patience.COMMIT.isOverAfter(backlog.stalled())))) {
             long records = backlogs().mapToLong(Backlog::records).sum();
             return Optional.of((offsets.lag().isPresent() ? "" : "At least ")
                     + HumanReadable.plural(records, "record")

@@ -116,6 +116,11 @@ public record Member(
         return rebalanceTimeout.orElse(ASSUMED_REBALANCE_TIMEOUT);
     }
 
+    /** Returns whether an address or a process id tells the name of its instance from that of another. */
+    public boolean hasQualifiedName() {
+        return !instance.equals(InstanceNames.of(clientId, address, instanceId, endpoint, Optional.empty()));
+    }
+
     Work work() {
         return new Work(tasks, partitions);
     }

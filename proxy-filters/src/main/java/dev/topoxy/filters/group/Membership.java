@@ -40,6 +40,9 @@ public record Membership(
     /** The times of other proxies are corrected by whole seconds. */
     private static final Duration CLOCK_ERROR = Duration.ofSeconds(1);
 
+    /** Time in which the remaining members get the tasks of one that the broker has removed. */
+    private static final Duration TAKEOVER = Duration.ofSeconds(30);
+
     // The last criterion of each order only makes it total.
     private static final Comparator<Member> BY_LAST_HEARTBEAT = Comparator.comparing(Member::lastSeen)
             .thenComparing(Member::id)
@@ -74,13 +77,16 @@ public record Membership(
      * unless it is known to have left or to have a successor.
      */
     public Membership withUnobserved(List<Member> unobserved, Instant now) {
+        // Otherwise, its tasks would be missing from the total until another member has them.
+        Duration takeover = members.isEmpty() ? Duration.ZERO : TAKEOVER;
         List<Member> all = latest(Stream.concat(members.stream(), unobserved.stream()));
         Set<String> observed = members.stream().map(Member::id).collect(Collectors.toSet());
         Map<Boolean, List<Member>> bySession = all.stream()
                 .filter(member -> !observed.contains(member.id()) && !hasDeparted(member))
                 // Its join has ended with its connection.
                 .map(member -> member.toBuilder().joiningSince(Optional.empty()).build())
-                .collect(Collectors.partitioningBy(member -> member.sessionEnd().isAfter(now)));
+                .collect(Collectors.partitioningBy(
+                        member -> member.sessionEnd().plus(takeover).isAfter(now)));
         List<Member> remaining = bySession.getOrDefault(true, List.of()).stream()
                 .filter(member -> all.stream().noneMatch(other -> succeeds(other, member)))
                 .toList();

@@ -117,7 +117,7 @@ class DiagnosisTest {
         metrics.lag(minutesAgo -> 0);
         metrics.consume(minutesAgo -> 0);
         rebalances.add(
-                new Rebalance(3, NOW.minusSeconds(50), Cause.LEFT, List.of("m1", "m2"), List.of("shop-0"), List.of()));
+                new Rebalance(3, NOW.minusSeconds(60), Cause.LEFT, List.of("m1", "m2"), List.of("shop-0"), List.of()));
         assertThat(only(Kind.NO_PROGRESS).title()).isEqualTo("All threads have left the group");
         metrics.consume(minutesAgo -> 2_700);
         assertThat(Diagnosis.of(shop(), true))
@@ -125,7 +125,7 @@ class DiagnosisTest {
                 .isEmpty();
         metrics.consume(minutesAgo -> 0);
         metrics.processes.clear();
-        assertThat(only(Kind.STOPPED).title()).isEqualTo("Stopped 50 s ago");
+        assertThat(only(Kind.STOPPED).title()).isEqualTo("Stopped 1 min ago");
     }
 
     @Test
@@ -276,7 +276,7 @@ class DiagnosisTest {
         rebalances.add(removal(7, Optional.empty()));
         assertThat(only(Kind.MEMBER_REMOVED).text()).contains("Its 2 tasks stopped");
 
-        rebalances.set(0, removal(7, Optional.of(NOW.minusSeconds(20))));
+        rebalances.set(0, removal(7, Optional.of(NOW.minusSeconds(30))));
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
     }
 
@@ -353,6 +353,18 @@ class DiagnosisTest {
             members.add(member("m" + spare, "shop-4"));
         }
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
+    }
+
+    @Test
+    void a_thread_with_only_a_standby_task_has_its_share() {
+        members.clear();
+        members.addAll(List.of(
+                member("m1", "shop-0", "0_0", "1_0"), member("m2", "shop-0", "1_1"), member("m3", "shop-1", "0_1")));
+        members.add(member("m4", "shop-1").toBuilder()
+                .tasks(Optional.of(new Tasks(List.of(), List.of("0_0"), List.of())))
+                .build());
+
+        assertThat(MembershipDiagnosis.of(shop())).isEmpty();
     }
 
     @Test

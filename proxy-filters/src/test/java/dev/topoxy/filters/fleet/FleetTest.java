@@ -3,6 +3,7 @@ package dev.topoxy.filters.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.MemberState;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
@@ -172,6 +173,17 @@ class FleetTest {
         assertThat(one.active()).containsEntry("b", List.of("0_1"));
 
         pass(26);
+        one.heartbeat("a", 1, 0);
+        Application shop = Application.builder(GROUP, now)
+                .observed(one.fleet.observed(GROUP))
+                .membership(one.fleet.membership(GROUP))
+                .build();
+        assertThat(shop.activeTasks()).as("until another member has its task").containsOnlyKeys("0_0", "0_1");
+        assertThat(shop.waitingTasks()).containsExactly("0_1");
+        assertThat(shop.instances()).isEqualTo(2);
+        assertThat(shop.liveInstances()).isEqualTo(1);
+
+        pass(30);
         assertThat(one.active()).containsOnlyKeys("a");
     }
 

@@ -20,6 +20,10 @@ final class MemoryFleet {
 
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final int POLLS_PER_CONFIRMATION = 5;
+
+    /** The time until the next write, and the time that it may take. */
+    private static final int POLLS_TO_NOTICE_OUTAGE = 18;
+
     private static final int MIN_INSYNC_REPLICAS = 2;
 
     private record Message(String groupId, byte[] bytes, Member sender) {}
@@ -74,6 +78,7 @@ final class MemoryFleet {
         private @Nullable Interest interest;
 
         private int polls;
+        private int pollsWithoutWrites;
 
         Member(VirtualProcess process, Receiver receiver, Duration fetchWait) {
             this.process = process;
@@ -82,7 +87,10 @@ final class MemoryFleet {
         }
 
         private void poll() {
-            if (runningBrokers() > 0) {
+            pollsWithoutWrites = runningBrokers() < brokersForWriting ? pollsWithoutWrites + 1 : 0;
+            if (pollsWithoutWrites > POLLS_TO_NOTICE_OUTAGE) {
+                receiver.cutOff("This proxy is cut off from the others. Check the brokers.");
+            } else if (runningBrokers() > 0) {
                 Interest next = receiver.interest();
                 polls++;
                 if (!next.equals(interest) || polls % POLLS_PER_CONFIRMATION == 0) {
