@@ -6,9 +6,9 @@ import dev.topoxy.filters.group.MemberEvent.Join;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.group.MemberEvent.Work;
+import dev.topoxy.filters.group.MemberTable.TrackedMember;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Rebalance.Reason;
-import dev.topoxy.filters.group.Seats.Seat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -36,10 +36,10 @@ public final class GroupMembers {
     /** Joins and assignments do so more often, because a timeout may have caused them. All members send them at once. */
     private static final Duration SWEEP_INTERVAL_IN_REBALANCE = Duration.ofMillis(100);
 
-    private final Seats seats = new Seats();
+    private final MemberTable table = new MemberTable();
     private final PendingJoins pending = new PendingJoins();
     private final RebalanceLog rebalances = new RebalanceLog();
-    private final Handovers handovers = new Handovers(seats, rebalances, this::kind);
+    private final AssignmentTracker assignments = new AssignmentTracker(table, rebalances, this::kind);
     private final DescribeSchedule schedule = new DescribeSchedule();
 
     private @Nullable Protocol protocol;
@@ -57,29 +57,30 @@ public final class GroupMembers {
         identify(event);
         schedule.seen(event.epoch(), event.join().isPresent(), now);
         pending.remove(event.origin().memberId());
-        Seat seat = seatOf(event, now);
-        if (seat == null) {
+        TrackedMember tracked = track(event, now);
+        if (tracked == null) {
             return;
         }
         if (!event.hasNews()) {
-            seat.presence().measureInterval(now);
+            tracked.session().measureInterval(now);
         }
-        seat.presence().seen(event.epoch(), requests++, now);
+        tracked.session().seen(event.epoch(), requests++, now);
         sweepIfDue(event.hasNews() ? SWEEP_INTERVAL_IN_REBALANCE : SWEEP_INTERVAL, now);
         if (event.join().isPresent()) {
-            seat = joined(seat, event.join().get(), now);
+            tracked = joined(tracked, event.join().get(), now);
         }
         if (event.assignment().isPresent()) {
-            seat = assigned(seat, event.assignment().get(), now);
+            tracked = assigned(tracked, event.assignment().get(), now);
         } else if (event.owned().isPresent() && event.join().isEmpty()) {
-            Work known = seat.member().work();
-            seat = seats.replace(
-                    seat,
-                    seat.member().with(known.isKnown() ? known : event.owned().get(), now));
+            Work known = tracked.member().work();
+            tracked = table.replace(
+                    tracked,
+                    tracked.member()
+                            .with(known.isKnown() ? known : event.owned().get(), now));
         }
         if (event.owned().isPresent()) {
             Set<String> started = new HashSet<>(event.owned().get().exclusive(kind()));
-            started.retainAll(new HashSet<>(exclusive(seat.member())));
+            started.retainAll(new HashSet<>(exclusive(tracked.member())));
             rebalances.started(started, now);
         }
     }
@@ -100,43 +101,43 @@ public final class GroupMembers {
         }
     }
 
-    /** Returns the seat of the sender, which is added if necessary. Returns null if it cannot be tracked. */
-    private @Nullable Seat seatOf(Accepted event, Instant now) {
+    /** Returns the sender, which is added if necessary. Returns null if it cannot be tracked. */
+    private @Nullable TrackedMember track(Accepted event, Instant now) {
         Origin origin = event.origin();
-        Seat seat = seats.get(origin.memberId());
+        TrackedMember tracked = table.get(origin.memberId());
         boolean arrives =
                 event.join().filter(join -> join.trigger().isArrival()).isPresent();
-        if (seat != null && arrives && !exclusive(seat.member()).isEmpty()) {
+        if (tracked != null && arrives && !exclusive(tracked.member()).isEmpty()) {
             // The member has released its work, because the broker had removed it from the group.
-            handovers.timedOut(seat, now);
-        } else if (seat != null) {
+            assignments.timedOut(tracked, now);
+        } else if (tracked != null) {
             boolean missedRound = origin.protocol() == Protocol.CLASSIC
                     && event.join().isEmpty()
-                    && event.epoch() > seat.presence().epoch();
-            return missedRound ? withUnknownWork(seat, now) : seat;
+                    && event.epoch() > tracked.session().epoch();
+            return missedRound ? withUnknownWork(tracked, now) : tracked;
         }
-        if (seats.isFull() || origin.memberId().length() > MAX_ID_CHARS) {
+        if (table.isFull() || origin.memberId().length() > MAX_ID_CHARS) {
             return null;
         }
         sweepIfDue(SWEEP_INTERVAL_IN_REBALANCE, now);
-        Seat added = seats.add(Member.of(
+        TrackedMember added = table.add(Member.of(
                 origin.memberId(),
                 origin.client().id(),
                 origin.client().address().getHostAddress(),
                 event.join().map(Join::profile).orElse(Profile.UNKNOWN),
                 now));
         if (arrives) {
-            handovers.arrived(added, origin.protocol(), event.join().get().trigger(), now);
+            assignments.arrived(added, origin.protocol(), event.join().get().trigger(), now);
         }
         return event.join().isPresent() ? added : withUnknownWork(added, now);
     }
 
-    private Seat withUnknownWork(Seat seat, Instant now) {
+    private TrackedMember withUnknownWork(TrackedMember tracked, Instant now) {
         // Members of a streams group are described soon enough, with the delay for a new epoch.
         if (protocol != Protocol.STREAMS) {
             schedule.gapFound(now);
         }
-        return seats.replace(seat, seat.member().with(Work.UNKNOWN, now));
+        return table.replace(tracked, tracked.member().with(Work.UNKNOWN, now));
     }
 
     /** Records the first join of a member of a classic group, for which the coordinator has just given it an id. */
@@ -152,39 +153,41 @@ public final class GroupMembers {
 
     /** Records that a member of a classic group has asked to join again. */
     synchronized void rejoining(String memberId, Trigger trigger, Instant now) {
-        Seat seat = seats.get(memberId);
-        if (seat != null) {
-            rejoining(seat, trigger, now);
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            rejoining(tracked, trigger, now);
         }
     }
 
-    private void rejoining(Seat seat, Trigger trigger, Instant now) {
+    private void rejoining(TrackedMember tracked, Trigger trigger, Instant now) {
         if (trigger.startsRebalance()) {
-            handovers.log(Cause.ASSIGNMENT, trigger, seat, now);
+            assignments.log(Cause.ASSIGNMENT, trigger, tracked, now);
         }
-        seat.presence().rejoining(now);
+        tracked.session().rejoining(now);
     }
 
-    private Seat joined(Seat seat, Join join, Instant now) {
-        rejoining(seat, join.trigger(), now);
-        seat.presence().joined(join, now);
+    private TrackedMember joined(TrackedMember tracked, Join join, Instant now) {
+        rejoining(tracked, join.trigger(), now);
+        tracked.session().joined(join, now);
         join.subtopologies().ifPresent(rebalances::forgetWaitingOutside);
         if (protocol == Protocol.CLASSIC) {
             schedule.invalidate();
         }
-        return seats.replace(seat, seat.member().with(join.profile()));
+        return table.replace(tracked, tracked.member().with(join.profile()));
     }
 
-    private Seat assigned(Seat seat, Assignment assignment, Instant now) {
-        if (assignment.heartbeatInterval().isEmpty() && seat.presence().epoch() != generation) {
-            generation = seat.presence().epoch();
+    private TrackedMember assigned(TrackedMember tracked, Assignment assignment, Instant now) {
+        if (assignment.heartbeatInterval().isEmpty() && tracked.session().epoch() != generation) {
+            generation = tracked.session().epoch();
             nextProbe = Optional.empty();
             // The coordinator answers all joins together.
             pending.removeIf(any -> true);
-            handovers.startRound(generation, now);
+            assignments.startRound(generation, now);
         }
         nextProbe = assignment.nextProbe().or(() -> nextProbe);
-        return assignment.work().isKnown() ? handovers.assigned(seat, assignment, now) : withUnknownWork(seat, now);
+        return assignment.work().isKnown()
+                ? assignments.assigned(tracked, assignment, now)
+                : withUnknownWork(tracked, now);
     }
 
     /** Returns whether the broker should be asked to describe the group. */
@@ -203,34 +206,34 @@ public final class GroupMembers {
         nextProbe = roster.nextProbe().or(() -> nextProbe);
         schedule.described(roster);
         for (Roster.Entry described : roster.members()) {
-            Seat seat = seats.get(described.memberId());
-            if (seat != null) {
-                Member member = seat.member().with(described.profile());
+            TrackedMember tracked = table.get(described.memberId());
+            if (tracked != null) {
+                Member member = tracked.member().with(described.profile());
                 boolean isCurrent =
-                        protocol != Protocol.CLASSIC || seat.presence().epoch() == roster.epoch();
+                        protocol != Protocol.CLASSIC || tracked.session().epoch() == roster.epoch();
                 if (!member.work().isKnown() && isCurrent) {
                     member = member.with(described.work(), member.tasksChanged());
                     rebalances.started(new HashSet<>(exclusive(member)), member.tasksChanged());
                 }
-                seats.replace(seat, member);
+                table.replace(tracked, member);
             }
         }
     }
 
     synchronized boolean contains(String memberId) {
-        return seats.get(memberId) != null;
+        return table.get(memberId) != null;
     }
 
     /** Records that a member has left the group. */
     public synchronized void left(String memberId, Trigger trigger, Instant now) {
         pending.remove(memberId);
-        Seat seat = seats.get(memberId);
-        if (seat != null) {
-            handovers.remove(
-                    seat,
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            assignments.remove(
+                    tracked,
                     Cause.LEFT,
                     trigger,
-                    trigger == Trigger.REMOVED ? seat.presence().lastSeen() : now,
+                    trigger == Trigger.REMOVED ? tracked.session().lastSeen() : now,
                     now);
         }
     }
@@ -238,9 +241,9 @@ public final class GroupMembers {
     /** Records that the broker has removed a member from the group. */
     public synchronized void removed(String memberId, Instant now) {
         pending.remove(memberId);
-        Seat seat = seats.get(memberId);
-        if (seat != null) {
-            handovers.timedOut(seat, now);
+        TrackedMember tracked = table.get(memberId);
+        if (tracked != null) {
+            assignments.timedOut(tracked, now);
         }
     }
 
@@ -261,9 +264,9 @@ public final class GroupMembers {
             if (other.joiningSince().isEmpty()) {
                 pending.remove(other.id());
             }
-            Seat seat = seats.get(other.id());
-            if (seat != null && seat.presence().lastSeen().isBefore(other.lastSeen())) {
-                seats.remove(seat);
+            TrackedMember tracked = table.get(other.id());
+            if (tracked != null && tracked.session().lastSeen().isBefore(other.lastSeen())) {
+                table.remove(tracked);
             }
         }
         endInterruptions(others);
@@ -286,13 +289,13 @@ public final class GroupMembers {
 
     /** Records a jump of the clock, which makes no member more or less silent. */
     synchronized void clockJumped(long millis) {
-        seats.matching(any -> true).forEach(seat -> seat.presence().shift(millis));
+        table.matching(any -> true).forEach(tracked -> tracked.session().shift(millis));
         schedule.shift(millis);
     }
 
     /** Records the end of a pause of this proxy, which could see no heartbeats meanwhile. */
     synchronized void resumed(Instant time) {
-        seats.matching(any -> true).forEach(seat -> seat.presence().restartSession(time));
+        table.matching(any -> true).forEach(tracked -> tracked.session().restartSession(time));
     }
 
     private void sweepIfDue(Duration interval, Instant now) {
@@ -304,8 +307,9 @@ public final class GroupMembers {
     private void removeExpired(Instant now) {
         lastSweep = now;
         pending.removeExpired(now);
-        seats.matching(seat -> seat.presence().isExpired(now)).forEach(seat -> handovers.timedOut(seat, now));
-        if (seats.matching(seat -> seat.presence().isWaiting()).isEmpty()) {
+        table.matching(tracked -> tracked.session().isExpired(now))
+                .forEach(tracked -> assignments.timedOut(tracked, now));
+        if (table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
             rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
         }
     }
@@ -331,20 +335,20 @@ public final class GroupMembers {
      * if there are too many members to know all of them.
      */
     public synchronized boolean mayContain(String memberId, Instant now) {
-        return count(now) == 0 || seats.isFull() || contains(memberId);
+        return count(now) == 0 || table.isFull() || contains(memberId);
     }
 
     /** Returns the number of members. */
     public synchronized int count(Instant now) {
         removeExpired(now);
-        return seats.size();
+        return table.size();
     }
 
     /** Returns the members and the last rebalances. */
     public synchronized Membership view(Instant now) {
         removeExpired(now);
         List<Member> members = InstanceNames.distinct(
-                Stream.concat(seats.view().stream(), pending.view().stream()).toList());
+                Stream.concat(table.view().stream(), pending.view().stream()).toList());
         return new Membership(
                 members,
                 InstanceNames.current(rebalances.newestFirst(), members),

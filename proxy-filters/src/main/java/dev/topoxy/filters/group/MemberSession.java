@@ -10,7 +10,7 @@ import java.util.Optional;
  * When a member was last seen, and how long it may be silent. It only has primitive fields, so that a heartbeat does not
  * change its size. Times are epoch milliseconds. Not thread-safe.
  */
-final class Presence {
+final class MemberSession {
 
     private static final long UNKNOWN = -1;
 
