@@ -50,8 +50,7 @@ final class Clusters {
         return all(request).stream()
                 .filter(cluster -> cluster.groups().cluster().equals(request.argument("cluster")))
                 .findFirst()
-                .orElseThrow(() -> HttpException.notFound(
-                        "There is no such cluster, or topology descriptions and telemetry are disabled for it."));
+                .orElseThrow(() -> HttpException.notFound("There is no such cluster."));
     }
 
     GroupCatalog groups(AdminRequest request) {

@@ -5,7 +5,7 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.application.Application;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.BufferedReader;
 import java.io.EOFException;
@@ -69,7 +69,7 @@ final class CdsTrainingRun {
             }
             loadConfigurationWithTls();
             // The first diagnosis loads most of the remaining classes.
-            Thread.sleep(Applications.INTERVAL.plusSeconds(1).toMillis());
+            Thread.sleep(Application.INTERVAL.plusSeconds(1).toMillis());
             for (String path : PATHS) {
                 get(admin, path);
             }

@@ -86,20 +86,21 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
      * Creates features that do nothing until the {@link #store} has been started and {@link #configure} has been called.
      *
      * @param proxy the configuration at startup
-     * @param counting whether to count the events of connections
+     * @param hasAdminPort whether anybody can read metrics and look at applications
      */
     ClusterFeatures(
-            ClusterConfig config, ProxyConfig proxy, Heap heap, boolean counting, TopologySummaryCache summaries) {
+            ClusterConfig config, ProxyConfig proxy, Heap heap, boolean hasAdminPort, TopologySummaryCache summaries) {
         this.config = config;
 
         name = config.name();
-        relayMetrics = counting ? Optional.of(new RelayMetrics(name)) : Optional.empty();
+        relayMetrics = hasAdminPort ? Optional.of(new RelayMetrics(name)) : Optional.empty();
         topologyMetrics = new TopologyMetrics(name);
         telemetryMetrics = new TelemetryMetrics(name);
         brokers = new AdminConnection(name, System::nanoTime);
         ModelSetup setup = new ModelSetup(
                 name,
                 proxy.mode(),
+                hasAdminPort,
                 proxy.served() == ServedApplications.OWN,
                 heap.groups(),
                 heap.telemetry(),

@@ -15,26 +15,20 @@ import dev.topoxy.app.http.Route;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.Clocks;
-import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.filters.traffic.TopicUse;
-import dev.topoxy.filters.version.GroupCatalog;
 import dev.topoxy.filters.version.TopologySummaryCache;
-import dev.topoxy.filters.version.TopologyVersions;
-import dev.topoxy.filters.version.TopologyWatcher;
 import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -44,7 +38,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +63,7 @@ abstract class AbstractApiTest {
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
     final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
     Optional<AdminServer> server = Optional.empty();
-    Optional<Applications> applications = Optional.empty();
+    StubbedModel.Running model;
     volatile Optional<Deployment> deployment = Optional.empty();
     volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
 
@@ -80,35 +73,19 @@ abstract class AbstractApiTest {
         serve(store);
     }
 
+    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+        return new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
+                .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
+                .metrics(metrics)
+                .deployments(name -> deployment, name -> allowedChanges)
+                .heap(heap.groups(), heap.telemetry())
+                .start();
+    }
+
     void serve(TopologyHistory history) throws IOException {
-        GroupCatalog catalog = new GroupCatalog(
-                "main",
-                registry,
-                Optional.of(history),
-                new TopologyVersions(
-                        new TopologyWatcher(
-                                Fleet.of(registry), group -> TopicUse.NONE, heap.groups(), InstantSource.system()),
-                        LiveMetrics.NONE,
-                        Optional.of(history),
-                        MAX_DESCRIPTION_BYTES,
-                        (group, version) -> {},
-                        heap.groups(),
-                        InstantSource.system()),
-                name -> deployment,
-                name -> allowedChanges,
-                new TopologySummaryCache(heap.admin(), throttle),
-                InstantSource.system());
-        Applications applications = new Applications(
-                catalog,
-                Fleet.of(registry),
-                new ReportedMetrics("orders"),
-                Offsets.none(),
-                heap.groups(),
-                heap.telemetry(),
-                Clocks.inline(Clocks.wall(() -> ReportedMetrics.NOW)));
-        this.applications = Optional.of(applications);
-        List<Route> routes =
-                new ArrayList<>(Admin.apiRoutes(new Clusters(List.of(applications)), new Drawings(heap.admin()), heap));
+        model = startModel(history, new ReportedMetrics("orders"));
+        List<Route> routes = new ArrayList<>(
+                Admin.apiRoutes(new Clusters(List.of(model.applications())), new Drawings(heap.admin()), heap));
         routes.addAll(PageFiles.routes(() -> {}));
         routes.addAll(new Health().routes());
         AdminConfig config = new AdminConfig(

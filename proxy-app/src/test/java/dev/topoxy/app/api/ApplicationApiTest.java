@@ -10,21 +10,16 @@ import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.filters.testkit.Clocks;
-import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
-import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologySummaryCache;
 import dev.topoxy.testkit.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -57,35 +52,22 @@ class ApplicationApiTest {
     private final HeapShare share = AdminPorts.share();
     private Optional<AdminServer> server = Optional.empty();
     private volatile @Nullable Deployment deployment;
-    private Optional<Applications> applications = Optional.empty();
+    private StubbedModel.Running model;
 
     @BeforeEach
     void start() throws IOException {
         GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
-        GroupCatalog groups = new GroupCatalog(
-                "main",
-                registry,
-                Optional.empty(),
-                name -> Optional.ofNullable(deployment),
-                name -> TopologyChanges.ALLOW_SAFE,
-                new TopologySummaryCache(share, new Throttle()),
-                () -> ReportedMetrics.NOW);
-        Applications created = new Applications(
-                groups,
-                Fleet.of(registry),
-                metrics,
-                Offsets.none(),
-                HeapShare.unlimited(),
-                HeapShare.unlimited(),
-                Clocks.inline(Clocks.wall(() -> ReportedMetrics.NOW)));
-        applications = Optional.of(created);
+        model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
+                .metrics(metrics)
+                .deployments(name -> Optional.ofNullable(deployment), name -> TopologyChanges.ALLOW_SAFE)
+                .start();
         AdminConfig config = new AdminConfig(
                 Optional.of(listen), Optional.empty(), AdminAccess.NO_LOGIN, AdminConfig.Open.HEALTH, List.of());
         server = Optional.of(AdminServer.start(
                 config,
                 AdminPorts.plain(listen),
                 share,
-                new ApplicationApi(new Clusters(List.of(created)), List::of).routes(),
+                new ApplicationApi(new Clusters(List.of(model.applications())), List::of).routes(),
                 Admin::explain));
     }
 
@@ -108,7 +90,7 @@ class ApplicationApiTest {
         metrics.lag(minutesAgo -> Math.max(0, 118_000 - 27_000 * minutesAgo));
         metrics.processes.replaceAll(each -> new StreamProcess(
                 each.processId(), each.reportedAt(), State.FAILED, OptionalLong.of(0), OptionalLong.of(2)));
-        applications.orElseThrow().diagnose();
+        model.diagnose();
         JsonNode list = json(APPLICATIONS);
         assertThat(list.at("/counts/critical").asInt()).isEqualTo(1);
         JsonNode shop = list.at("/applications/0");
@@ -139,7 +121,7 @@ class ApplicationApiTest {
                 Optional.empty(),
                 List.of(new Consequence(Consequence.Severity.LOSS, "Store counts starts empty", "It was renamed.")),
                 Optional.empty());
-        applications.orElseThrow().diagnose();
+        model.diagnose();
         JsonNode shop = json(APPLICATIONS + "/shop");
         assertThat(shop.at("/problems/0/text").asText()).isEqualTo("It starts when shop-0 has left.");
         assertThat(shop.at("/deployment/consequences/0/severity").asText()).isEqualTo("critical");
@@ -226,7 +208,7 @@ class ApplicationApiTest {
 
     @Test
     void events_arrive_at_once_and_after_changes() throws Exception {
-        applications.orElseThrow().diagnose();
+        model.diagnose();
         try (Events list = new Events(listen, "");
                 Events shop = new Events(listen, "?application=shop")) {
             assertThat(list.status()).contains("200");

@@ -39,13 +39,13 @@ class DescriptionSizeMetricTest extends AbstractApiTest {
     }
 
     private Optional<Double> updateAndScrape() {
-        applications.orElseThrow().sizes().update();
+        model.applications().sizes().update();
         return scrape();
     }
 
     private Optional<Double> scrape() {
         Metrics metrics = new Metrics();
-        metrics.add(new GroupCatalogMetrics(applications.orElseThrow()));
+        metrics.add(new GroupCatalogMetrics(model.applications()));
         return metrics.scrape()
                 .lines()
                 .filter(line -> line.startsWith(SERIES))

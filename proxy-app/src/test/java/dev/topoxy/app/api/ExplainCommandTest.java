@@ -37,7 +37,7 @@ class ExplainCommandTest extends AbstractApiTest {
                 Optional.of(reason),
                 List.of(),
                 Optional.empty()));
-        applications.orElseThrow().diagnose();
+        model.diagnose();
     }
 
     @Test

@@ -84,7 +84,7 @@ class PluginApiTest extends AbstractApiTest {
             return CompletableFuture.completedFuture(Optional.empty());
         };
 
-        applications.orElseThrow().sizes().update();
+        model.applications().sizes().update();
 
         assertThat(calls).isEmpty();
     }

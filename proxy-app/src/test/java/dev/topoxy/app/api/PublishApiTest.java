@@ -73,7 +73,7 @@ class PublishApiTest extends AbstractApiTest {
                         .setMemberEpoch(1),
                 new StreamsGroupHeartbeatResponseData().setMemberEpoch(1).setHeartbeatIntervalMs(60_000),
                 TestClient.ALICE);
-        applications.orElseThrow().groups().versions().update();
+        model.updateVersions();
     }
 
     private void allow(Publish publishers) {
@@ -183,7 +183,7 @@ class PublishApiTest extends AbstractApiTest {
         Heartbeats.leave(registry, "old", "member");
         store.remove("old").get();
 
-        applications.orElseThrow().groups().versions().update();
+        model.updateVersions();
 
         assertThat(get(OLD + "/history").statusCode()).isEqualTo(404);
     }

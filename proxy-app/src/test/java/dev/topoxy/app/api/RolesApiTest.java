@@ -18,7 +18,6 @@ import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
@@ -93,12 +92,9 @@ class RolesApiTest extends AbstractApiTest {
         // The foreign application reads the output of the own one, whose problem therefore affects it.
         ReportedMetrics own = addTeam(OWN, OWN + "-in");
         ReportedMetrics foreign = addTeam(FOREIGN, OWN + "-out");
-        Applications base = applications.orElseThrow();
-        cluster = base.with(
-                base.groups(),
-                Fleet.of(registry),
-                new TeamMetrics(Map.of(OWN + "-app", own, FOREIGN + "-app", foreign)));
-        cluster.diagnose();
+        model = startModel(store, new TeamMetrics(Map.of(OWN + "-app", own, FOREIGN + "-app", foreign)));
+        model.diagnose();
+        cluster = model.applications();
 
         Stream<Token> restricted = Arrays.stream(Role.values())
                 .map(role -> new Token(role.word(), Secret.of(token(role)), new Grant(role, List.of(OWN + "-*"))));

@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.cluster.ModelSettings.DescriptionStore;
@@ -24,6 +25,7 @@ import dev.topoxy.filters.group.classic.ClassicGroups;
 import dev.topoxy.filters.offset.BrokerQueries;
 import dev.topoxy.filters.offset.OffsetFeature;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.TelemetryFilters;
@@ -60,16 +62,15 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final TopologyWatcher topologies;
     private final RollingDeployments deployments;
     private final Feature observers;
-    private final DiagnosisTimer diagnosis;
+    private final Snapshots snapshots;
+    private final Diagnostician diagnostician;
+    private final TaskQueue diagnoses;
 
     private ModelSettings settings = ALL_OFF;
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
     private Optional<TelemetryFilters> telemetry = Optional.empty();
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Discovery> discovery = Optional.empty();
-
-    /** Outlasts a time without any feature, because the first one has subscribed to the groups for good. */
-    private Optional<Applications> latest = Optional.empty();
 
     private volatile Optional<Applications> applications = Optional.empty();
     private volatile Feature features = Feature.NONE;
@@ -99,7 +100,17 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 new ConsumerGroups(groups, traffic.names()::nameOf),
                 traffic,
                 offsets));
-        diagnosis = new DiagnosisTimer(setup.cluster(), () -> applications, runner);
+        TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+        snapshots = new Snapshots(
+                newSources(),
+                fleet,
+                seen,
+                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share.part(3), clock),
+                share,
+                clock);
+        diagnostician = new Diagnostician(setup.cluster(), snapshots, share, runner);
+        diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
+        diagnoses.repeat(() -> Application.INTERVAL, diagnostician::tick);
     }
 
     /** Applies settings. Connections that are open keep their filters and observers. */
@@ -116,12 +127,18 @@ public final class ClusterModel implements Feature, AutoCloseable {
         fleetExchange = fleetExchange.or(() -> next.fleet().map(this::startFleetExchange));
         configureDiscovery(previous);
         features = attach();
-        applications = descriptions.isEmpty() && telemetry.isEmpty() && discovery.isEmpty()
-                ? Optional.empty()
-                : Optional.of(newApplications());
-        latest = applications.or(() -> latest);
-        latest.ifPresent(each -> each.storeTimelinesIn(
-                next.descriptions().flatMap(store -> store.service().history()).flatMap(TopologyHistory::timelines)));
+        snapshots.use(newSources());
+        applications = isOn() ? Optional.of(newView()) : Optional.empty();
+        diagnostician
+                .timelines()
+                .storeIn(next.descriptions()
+                        .flatMap(store -> store.service().history())
+                        .flatMap(TopologyHistory::timelines));
+    }
+
+    /** Returns false for a plain relay: no feature needs the model, and nobody can look at it. */
+    private boolean isOn() {
+        return setup.hasReaders() || descriptions.isPresent() || telemetry.isPresent() || discovery.isPresent();
     }
 
     private void configureDescriptions(ModelSettings previous) {
@@ -182,7 +199,11 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 .map(connector ->
                         new Discovery(setup.cluster(), fleet, connector, queries, setup.groupsShare(), runner));
         discovery.ifPresent(Discovery::start);
-        topologies.include(discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE));
+        topologies.include(discovered());
+    }
+
+    private DiscoveredGroups discovered() {
+        return discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE);
     }
 
     /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
@@ -194,10 +215,10 @@ public final class ClusterModel implements Feature, AutoCloseable {
                         .orElse(Feature.NONE),
                 descriptions.map(Feature.class::cast).orElse(Feature.NONE),
                 telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
-                descriptions.isPresent() || telemetry.isPresent() ? observers : Feature.NONE));
+                isOn() ? observers : Feature.NONE));
     }
 
-    private Applications newApplications() {
+    private ApplicationSources newSources() {
         LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
         Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
         Optional<DescriptionStore> store = settings.descriptions();
@@ -218,22 +239,12 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 deployments::allowed,
                 setup.summaries(),
                 clock);
-        return latest.map(previous -> previous.with(catalog, fleet, live))
-                .orElseGet(() -> new Applications(
-                                catalog,
-                                fleet,
-                                live,
-                                new ClusterOffsets(
-                                        offsets,
-                                        fleet,
-                                        seen,
-                                        setup.mode(),
-                                        setup.groupsShare().part(3),
-                                        clock),
-                                setup.groupsShare(),
-                                setup.telemetryShare(),
-                                runner)
-                        .with(seen));
+        return new ApplicationSources(catalog, versions, live, discovered());
+    }
+
+    private Applications newView() {
+        Applications all = new Applications(snapshots, diagnostician, setup.telemetryShare());
+        return setup.ownApplicationsOnly() ? all.restrictedTo(this::isOwn) : all;
     }
 
     @Override
@@ -251,9 +262,9 @@ public final class ClusterModel implements Feature, AutoCloseable {
         features.clusterIdReported(clusterId);
     }
 
-    /** Returns the applications that readers may see, or empty if the model is turned off. */
+    /** Returns the applications that readers may see, or empty for a plain relay. */
     public Optional<Applications> applications() {
-        return applications.map(all -> setup.ownApplicationsOnly() ? all.restrictedTo(this::isOwn) : all);
+        return applications;
     }
 
     /** Any client can name a group, but the brokers only accept a member or a commit from one that may read it. */
@@ -268,8 +279,8 @@ public final class ClusterModel implements Feature, AutoCloseable {
     /** Stores the timelines and sends last summaries. Blocks for a few seconds at most. */
     @Override
     public void close() {
-        diagnosis.close();
-        applications.ifPresent(Applications::close);
+        diagnoses.close();
+        diagnostician.close();
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
         telemetry.ifPresent(TelemetryFilters::close);

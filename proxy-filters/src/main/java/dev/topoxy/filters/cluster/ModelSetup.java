@@ -10,6 +10,7 @@ import dev.topoxy.filters.version.TopologySummaryCache;
  * What stays the same for the life of a {@link ClusterModel}.
  *
  * @param cluster the name of the cluster
+ * @param hasReaders whether anybody can look at the applications
  * @param ownApplicationsOnly whether readers only see the applications whose clients use this proxy
  * @param groupsShare holds groups, members, offsets and problems
  * @param telemetryShare holds the metrics that clients report
@@ -17,6 +18,7 @@ import dev.topoxy.filters.version.TopologySummaryCache;
 public record ModelSetup(
         String cluster,
         Mode mode,
+        boolean hasReaders,
         boolean ownApplicationsOnly,
         HeapShare groupsShare,
         HeapShare telemetryShare,

@@ -39,26 +39,6 @@ public final class GroupCatalog {
     /** Selects the groups that this catalog shows. Empty if it shows all. */
     private final Optional<Predicate<String>> visible;
 
-    /** Creates a catalog that only has the versions that clients push. */
-    public GroupCatalog(
-            String cluster,
-            GroupRegistry registry,
-            Optional<TopologyHistory> history,
-            Function<String, Optional<Deployment>> deployments,
-            Function<String, TopologyChanges> allowedChanges,
-            TopologySummaryCache cache,
-            InstantSource clock) {
-        this(
-                cluster,
-                registry,
-                history,
-                TopologyVersions.of(registry, clock),
-                deployments,
-                allowedChanges,
-                cache,
-                clock);
-    }
-
     public GroupCatalog(
             String cluster,
             GroupRegistry registry,
@@ -214,7 +194,7 @@ public final class GroupCatalog {
     }
 
     /** Returns the versions of the groups whose clients push no description. */
-    public TopologyVersions versions() {
+    TopologyVersions versions() {
         return versions;
     }
 

@@ -9,12 +9,9 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.fleet.Fleet;
-import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.VersionChoice.Evidence;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,24 +80,12 @@ public final class TopologyVersions {
         this.known = new BoundedMap<>(share);
     }
 
-    /** Returns versions that are derived from the groups of this proxy on demand, and never stored. */
-    static TopologyVersions of(GroupRegistry registry, InstantSource clock) {
-        return new TopologyVersions(
-                new TopologyWatcher(Fleet.of(registry), group -> TopicUse.NONE, HeapShare.ofBytes(0), clock),
-                LiveMetrics.NONE,
-                Optional.empty(),
-                0,
-                (group, version) -> {},
-                HeapShare.ofBytes(0),
-                clock);
-    }
-
     /** Returns empty if there is no store that keeps published descriptions. */
     Optional<TopologyPublisher> publisher() {
         return store.map(history -> new TopologyPublisher(this, history, maxBytes, clock));
     }
 
-    public TopologyWatcher watcher() {
+    TopologyWatcher watcher() {
         return watcher;
     }
 

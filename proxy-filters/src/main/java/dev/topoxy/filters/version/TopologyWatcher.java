@@ -78,10 +78,6 @@ public final class TopologyWatcher {
         discovered = groups;
     }
 
-    public DiscoveredGroups discovered() {
-        return discovered;
-    }
-
     /** Notes what a leader has described, before other members list the changelogs that they restore. */
     public void record(MemberEvent event) {
         if (event instanceof MemberEvent.Accepted accepted

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.cluster.Applications.Status;
-import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
 import dev.topoxy.filters.diagnosis.ProblemLog;
@@ -19,17 +17,13 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.LogLines;
-import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologySummaryCache;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -45,7 +39,6 @@ class ApplicationsTest {
 
     private static final String SHOP = "shop";
 
-    private final HeapShare share = HeapShare.ofBytes(5 << 20);
     private final HeapShare groupsShare = new HeapShare("groups", 1_000_000, "Members are missing");
     private final HeapShare telemetryShare = new HeapShare("telemetry", 1_000_000, "Metrics are missing");
     private Instant now = ReportedMetrics.NOW;
@@ -59,24 +52,16 @@ class ApplicationsTest {
         return Duration.between(ReportedMetrics.NOW, now).toNanos();
     }
 
-    /** Returns the applications as the proxy with these groups shows them. */
+    private StubbedModel.Running model;
+
+    /** Starts a proxy with these groups, and returns the applications as it shows them. */
     private Applications applications(GroupRegistry here) {
-        GroupCatalog catalog = new GroupCatalog(
-                "main",
-                here,
-                Optional.empty(),
-                name -> Optional.empty(),
-                name -> TopologyChanges.REJECT,
-                new TopologySummaryCache(share, new Throttle()),
-                () -> now);
-        return new Applications(
-                catalog,
-                Fleet.of(groups),
-                new ReportedMetrics("other"),
-                Offsets.none(),
-                groupsShare,
-                telemetryShare,
-                Clocks.inline(Clocks.wall(() -> now)));
+        model = new StubbedModel(here, Clocks.wall(() -> now))
+                .fleet(Fleet.of(groups))
+                .metrics(new ReportedMetrics("other"))
+                .heap(groupsShare, telemetryShare)
+                .start();
+        return model.applications();
     }
 
     private void join(String member) {
@@ -145,12 +130,12 @@ class ApplicationsTest {
         Applications withRoom = applications(groups);
         join("a");
         now = now.plusSeconds(120);
-        withRoom.diagnose();
+        model.diagnose();
         assertThat(withRoom.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
 
         groupsShare.reject(1);
         Applications withoutRoom = applications(groups);
-        withoutRoom.diagnose();
+        model.diagnose();
 
         assertThat(withoutRoom.problems(SHOP)).isEmpty();
         assertThat(withoutRoom.whyNoMetrics(withoutRoom.find(SHOP).orElseThrow()))
@@ -161,12 +146,12 @@ class ApplicationsTest {
     void listeners_and_the_log_learn_when_a_problem_starts_and_ends() {
         Applications applications = applications(groups);
         List<ProblemEvent> events = new ArrayList<>();
-        applications.subscribe(events::add);
+        model.subscribe(events::add);
         join("a");
         try (LogLines log = new LogLines(ProblemLog.class, Level.INFO)) {
-            diagnoseFor(90, applications::diagnose);
+            diagnoseFor(90, model::diagnose);
             join("b");
-            diagnoseFor(15, applications::diagnose);
+            diagnoseFor(15, model::diagnose);
 
             assertThat(events)
                     .extracting(ProblemEvent::type)
@@ -193,23 +178,21 @@ class ApplicationsTest {
     void a_pause_or_a_jump_of_the_clock_is_no_problem_of_the_application(int seconds) {
         Applications applications = applications(groups);
         List<ProblemEvent> events = new ArrayList<>();
-        applications.subscribe(events::add);
-        try (DiagnosisTimer timer =
-                new DiagnosisTimer("main", () -> Optional.of(applications), Clocks.inline(Clocks.wall(() -> now)))) {
-            join("a");
-            diagnoseFor(5, timer::run);
+        model.subscribe(events::add);
 
-            now = now.plusSeconds(seconds);
-            diagnoseFor(20, timer::run);
-            diagnoseFor(120, () -> {
-                heartbeat("a");
-                timer.run();
-            });
-            assertThat(events).isEmpty();
+        join("a");
+        diagnoseFor(5, model::tick);
 
-            diagnoseFor(75, timer::run);
-            assertThat(applications.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
-        }
+        now = now.plusSeconds(seconds);
+        diagnoseFor(20, model::tick);
+        diagnoseFor(120, () -> {
+            heartbeat("a");
+            model.tick();
+        });
+        assertThat(events).isEmpty();
+
+        diagnoseFor(75, model::tick);
+        assertThat(applications.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
     }
 
     private void heartbeat(String member) {
@@ -223,7 +206,7 @@ class ApplicationsTest {
     void healthy_needs_evidence_and_room_for_it() {
         Applications applications = applications(groups);
         join("a");
-        applications.diagnose();
+        model.diagnose();
         assertThat(applications.list())
                 .containsExactly(
                         new Applications.Entry(SHOP, Status.UNKNOWN), new Applications.Entry("other", Status.HEALTHY));

@@ -3,12 +3,11 @@ package dev.topoxy.filters.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.deploy.Deployment;
-import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -23,13 +22,13 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
+import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.topology.diff.Rule;
 import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologySummaryCache;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -181,14 +180,9 @@ class DiagnosisTest {
     void dropped_records_are_a_problem_until_the_next_ones_are_overdue(int period) {
         HeapShare share = HeapShare.ofBytes(5 << 20);
         ProblemTracker tracker = new ProblemTracker("main", share, System::nanoTime);
-        GroupCatalog catalog = new GroupCatalog(
-                "main",
-                new GroupRegistry(share, System::nanoTime, () -> now),
-                Optional.empty(),
-                name -> Optional.empty(),
-                name -> TopologyChanges.REJECT,
-                new TopologySummaryCache(share, new Throttle()),
-                () -> now);
+        GroupCatalog catalog = new StubbedModel(
+                        new GroupRegistry(share, System::nanoTime, () -> now), Clocks.wall(() -> now))
+                .catalog();
         int last = 500;
         for (int second = 0; second < last + 120; second += 5) {
             now = NOW.plusSeconds(second);

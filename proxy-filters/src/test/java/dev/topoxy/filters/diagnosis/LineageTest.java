@@ -3,17 +3,15 @@ package dev.topoxy.filters.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologySummaryCache;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -56,14 +54,8 @@ class LineageTest {
     }
 
     private final Chain chain = new Chain();
-    private final GroupCatalog groups = new GroupCatalog(
-            "main",
-            new GroupRegistry(HeapShare.unlimited(), System::nanoTime),
-            Optional.empty(),
-            name -> Optional.empty(),
-            name -> TopologyChanges.REJECT,
-            new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
-            InstantSource.system());
+    private final GroupCatalog groups =
+            new StubbedModel(new GroupRegistry(HeapShare.unlimited(), System::nanoTime), ModelClock.SYSTEM).catalog();
 
     @Test
     void the_nearest_readers_are_affected_first() {

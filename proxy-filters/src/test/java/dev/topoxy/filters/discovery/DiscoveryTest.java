@@ -4,27 +4,19 @@ import static dev.topoxy.filters.discovery.SimulatedCluster.STREAMS_METADATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.offset.PolledOffsets;
-import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.DescribedClassicGroup;
 import dev.topoxy.filters.testkit.Heartbeats;
-import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.filters.traffic.TopicUse;
-import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.TopologySummaryCache;
-import dev.topoxy.filters.version.TopologyVersions;
-import dev.topoxy.filters.version.TopologyWatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,6 +51,7 @@ class DiscoveryTest {
     private final List<Problem.Kind> reported = new ArrayList<>();
 
     private Discovery discovery;
+    private StubbedModel.Running model;
     private Applications applications;
     private int second;
 
@@ -93,20 +86,12 @@ class DiscoveryTest {
         };
         discovery = new Discovery(
                 "main", fleet, connector, cluster, forDiscovery, Clocks.inline(Clocks.of(this::nanos, this::now)));
-        TopologyWatcher watcher = new TopologyWatcher(fleet, group -> TopicUse.NONE, share, this::now);
-        watcher.include(discovery);
-        GroupCatalog catalog = new GroupCatalog(
-                "main",
-                registry,
-                Optional.empty(),
-                new TopologyVersions(
-                        watcher, LiveMetrics.NONE, Optional.empty(), 0, (group, version) -> {}, share, this::now),
-                name -> Optional.empty(),
-                name -> TopologyChanges.REJECT,
-                new TopologySummaryCache(share, new Throttle()),
-                this::now);
-        applications = new Applications(
-                catalog, fleet, LiveMetrics.NONE, Offsets.none(), share, share, Clocks.inline(Clocks.wall(this::now)));
+        model = new StubbedModel(registry, Clocks.wall(this::now))
+                .fleet(fleet)
+                .discovered(discovery)
+                .heap(share, share)
+                .start();
+        applications = model.applications();
     }
 
     private DescribedGroup run(String group, String... members) {
@@ -133,7 +118,7 @@ class DiscoveryTest {
             second += 5;
             eachRound.accept(second);
             discovery.round();
-            applications.diagnose();
+            model.diagnose();
             applications.problems("shop").forEach(problem -> reported.add(problem.kind()));
         }
     }

@@ -6,7 +6,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.FleetExchange;
@@ -14,10 +14,8 @@ import dev.topoxy.filters.fleet.FleetLink;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.traffic.Traffic;
-import dev.topoxy.filters.version.GroupCatalog;
 import dev.topoxy.filters.version.TopologySummaryCache;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +72,7 @@ final class Simulation implements BrokerQueries {
         final FleetExchange exchange = new FleetExchange(
                 fleet, Mode.GATEWAY, Optional.empty(), share, Simulation.this::nanos, Simulation.this::now);
         final OffsetFeature offsets;
+        final StubbedModel.Running model;
         final Applications applications;
 
         Proxy() {
@@ -85,20 +84,17 @@ final class Simulation implements BrokerQueries {
                     Simulation.this,
                     share,
                     Clocks.inline(Clocks.of(Simulation.this::nanos, Simulation.this::now)));
-            GroupCatalog catalog = new GroupCatalog(
-                    "main",
-                    groups,
-                    Optional.of(new StoredGroups(stored)),
-                    name -> Optional.empty(),
-                    name -> TopologyChanges.REJECT,
-                    new TopologySummaryCache(share, new Throttle()),
-                    Simulation.this::now);
+
             ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
             TrafficSource seen = TrafficSource.sharing(traffic, fleet);
             ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
-            applications = new Applications(
-                            catalog, fleet, LiveMetrics.NONE, cluster, share, share, Clocks.inline(clock))
-                    .with(seen);
+            model = new StubbedModel(groups, clock)
+                    .fleet(fleet)
+                    .store(new StoredGroups(stored), 0, new TopologySummaryCache(share, new Throttle()))
+                    .traffic(seen, cluster)
+                    .heap(share, share)
+                    .start();
+            applications = model.applications();
         }
     }
 
@@ -165,7 +161,7 @@ final class Simulation implements BrokerQueries {
             input.accept(++second);
             consumers.forEach(each -> each.run(second));
             if (second % 5 == 0) {
-                proxies().forEach(each -> each.applications.diagnose());
+                proxies().forEach(each -> each.model.diagnose());
                 if (second % 10 == 0 && !peers.isEmpty()) {
                     proxies().forEach(this::share);
                 }

@@ -94,6 +94,7 @@ public final class TestModel {
         var setup = new ModelSetup(
                 "main",
                 mode,
+                true,
                 ownApplicationsOnly,
                 groupsShare,
                 telemetryShare,

@@ -1,0 +1,116 @@
+package dev.topoxy.filters.cluster;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.diagnosis.Diagnosis;
+import dev.topoxy.filters.diagnosis.Lineage;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.diagnosis.ProblemTracker;
+import dev.topoxy.filters.diagnosis.Standstill;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.timeline.TimelineRecorder;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Applies the rules to all applications of a cluster, and keeps their problems and timelines. One thread at a time
+ * diagnoses, while others read.
+ */
+final class Diagnostician {
+
+    private final Snapshots snapshots;
+    private final Fleet fleet;
+    private final ClusterOffsets offsets;
+    private final ProblemTracker problems;
+    private final TimelineRecorder timelines;
+
+    /** A store may take seconds, which must not delay the diagnosis. */
+    private final TaskQueue versionUpdates;
+
+    Diagnostician(String cluster, Snapshots snapshots, HeapShare share, TaskRunner runner) {
+        this.snapshots = snapshots;
+        fleet = snapshots.fleet();
+        offsets = snapshots.offsets();
+
+        problems = new ProblemTracker(cluster, share, runner.clock()::nanoTime);
+        timelines = new TimelineRecorder(share, runner);
+        versionUpdates = runner.newQueue("versions-" + cluster);
+        problems.subscribe(timelines::record);
+    }
+
+    ProblemTracker problems() {
+        return problems;
+    }
+
+    TimelineRecorder timelines() {
+        return timelines;
+    }
+
+    /** Notes that the process runs, so that a pause can be noticed, and diagnoses. Called once per {@link Application#INTERVAL}. */
+    void tick() {
+        fleet.groups().pauses().tick();
+        diagnoseAll();
+    }
+
+    /** Looks for problems in all applications. May block to read descriptions. */
+    void diagnoseAll() {
+        ApplicationSources sources = snapshots.sources();
+        if (versionUpdates.isIdle() && sources.versions().needsUpdate()) {
+            versionUpdates.execute(sources.versions()::update);
+        }
+        Set<String> names = snapshots.observedNames();
+        names.addAll(problems.applications());
+        offsets.recall(sources.catalog(), names);
+        Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
+
+        Set<String> working = new HashSet<>();
+        for (String name : names) {
+            Application application = snapshots.advance(name);
+            if (problems.reported(name).stream().anyMatch(problem -> Standstill.hasEnded(problem, application))) {
+                diagnose(snapshots.settle(name), lineage);
+            } else {
+                diagnose(application, lineage);
+            }
+            if (Diagnosis.isWorking(application)) {
+                working.add(name);
+            }
+        }
+        offsets.askBrokers();
+        problems.working(working);
+        timelines.save();
+    }
+
+    private void diagnose(Application application, Lineage lineage) {
+        String name = application.name();
+        List<Problem> found = Diagnosis.of(application, snapshots.knowsMembers(name));
+        problems.update(application, found, lineage);
+        timelines.record(
+                application, problems.reported(name), snapshots.sources().catalog());
+        if (application.reported().isPresent()) {
+            Map<String, Reason> restoring = new HashMap<>();
+            application.restoringTasks().keySet().forEach(task -> restoring.put(task, Reason.RESTORING));
+            found.stream()
+                    .filter(problem -> problem.kind() == Kind.RESTORE_STUCK)
+                    .forEach(problem -> restoring.put(problem.subject(), Reason.STUCK));
+            fleet.groups().restoring(name, restoring);
+        }
+    }
+
+    /** Stores the latest events of all timelines. Blocks for up to five seconds. */
+    void close() {
+        timelines.close(
+                fleet.groups().groupIds(),
+                name -> timelines.recordLast(
+                        snapshots.of(name),
+                        problems.reported(name),
+                        snapshots.sources().catalog()));
+    }
+}

@@ -1,0 +1,169 @@
+package dev.topoxy.filters.cluster;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.LagHistories;
+import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.application.TurnoverLog;
+import dev.topoxy.filters.discovery.DiscoveredGroup;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.offset.GroupFacts;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.telemetry.MetricsHistory;
+import dev.topoxy.filters.traffic.RejectedClient;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+
+/**
+ * Knows which applications exist, and collects the facts about one in an {@link Application}. They come from the proxies,
+ * or from the brokers if it was discovered. Thread-safe, but only the diagnosis may {@link #advance}.
+ */
+final class Snapshots {
+
+    private final Fleet fleet;
+    private final TrafficSource traffic;
+    private final ClusterOffsets offsets;
+    private final TurnoverLog turnover;
+    private final LagHistories lags;
+    private final HeapShare share;
+    private final ModelClock clock;
+    private volatile ApplicationSources sources;
+
+    Snapshots(
+            ApplicationSources sources,
+            Fleet fleet,
+            TrafficSource traffic,
+            ClusterOffsets offsets,
+            HeapShare share,
+            ModelClock clock) {
+        this.sources = sources;
+        this.fleet = fleet;
+        this.traffic = traffic;
+        this.offsets = offsets;
+        this.share = share;
+        this.clock = clock;
+        turnover = new TurnoverLog(fleet, share, clock);
+        lags = new LagHistories(share.part(6), clock);
+    }
+
+    ApplicationSources sources() {
+        return sources;
+    }
+
+    /** Replaces the sources. The past of the applications is kept. */
+    void use(ApplicationSources next) {
+        sources = next;
+    }
+
+    Fleet fleet() {
+        return fleet;
+    }
+
+    ClusterOffsets offsets() {
+        return offsets;
+    }
+
+    List<RejectedClient> rejectedClients() {
+        return traffic.rejectedClients();
+    }
+
+    /** Returns the applications of which more is known than a stored description, in a new set. */
+    Set<String> observedNames() {
+        Set<String> names = new HashSet<>(sources.metrics().groupIds());
+        names.addAll(fleet.groupIds());
+        names.addAll(offsets.groupIds());
+        names.addAll(sources.discovered().ids());
+        return names;
+    }
+
+    /** Returns all applications, sorted. */
+    List<String> names() {
+        Set<String> names = new TreeSet<>(sources.catalog().ids());
+        names.addAll(observedNames());
+        return names.stream().filter(name -> !isGone(name)).toList();
+    }
+
+    /** Returns an application, if anything is known about it. */
+    Optional<Application> find(String name) {
+        return isGone(name)
+                ? Optional.empty()
+                : Optional.of(of(name))
+                        .filter(application -> application.reported().isPresent()
+                                || !application.membership().equals(Membership.NONE)
+                                || !application.offsets().partitions().isEmpty()
+                                || sources.catalog().group(name).isPresent());
+    }
+
+    /** A deleted application exists as long as its description is stored. */
+    private boolean isGone(String name) {
+        return isDeleted(name) && sources.catalog().summary(name).isEmpty();
+    }
+
+    /** Returns whether the brokers no longer have a group, so that its former members do not matter. */
+    private boolean isDeleted(String name) {
+        return offsets.isDeleted(name)
+                && fleet.membership(name).members().isEmpty()
+                && sources.discovered().find(name).isEmpty();
+    }
+
+    /** Returns why facts about any application may have been dropped, and what to do. */
+    Optional<String> shortage() {
+        return share.shortage();
+    }
+
+    boolean knowsMembers(String name) {
+        return shortage().isEmpty();
+    }
+
+    /** Returns a snapshot, which is empty if nothing is known. Changes nothing. */
+    Application of(String name) {
+        return take(name, offsets::find);
+    }
+
+    /** Adds the present to the past of an application, and returns a snapshot. */
+    Application advance(String name) {
+        turnover.update(name);
+        traffic.learnMembers(name);
+        Application application = take(name, offsets::update);
+        lags.record(application);
+        return application;
+    }
+
+    /** Forgets the restarts of an application whose trouble is over, and returns a snapshot. */
+    Application settle(String name) {
+        turnover.settle(name);
+        return of(name);
+    }
+
+    /** Takes a snapshot. The states of partitions come last, because they depend on the other facts. */
+    private Application take(String name, BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions) {
+        ApplicationSources from = sources;
+        Optional<MetricsHistory> reported = from.metrics().history(name);
+        Optional<DiscoveredGroup> discovered = from.discovered().find(name);
+        Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
+                .observed(fleet.observed(name))
+                .membership(discovered
+                        .map(DiscoveredGroup::membership)
+                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)))
+                .reported(from.metrics().current(name))
+                .history(lags.lastHour(name, reported).or(() -> reported))
+                .deployment(from.catalog().deployment(name))
+                .topology(from.catalog().topologyState(name))
+                .turnover(turnover.of(name))
+                .topicUse(traffic.topicUse(name))
+                .errors(traffic.errors(name))
+                .discovered(discovered);
+        Application known = builder.build();
+        Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
+
+        return builder.offsets(partitions.apply(known, polled)).build();
+    }
+}
