@@ -2,8 +2,10 @@ package dev.topoxy.filters.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
@@ -44,6 +46,24 @@ class StopDiagnosisTest {
         assertThat(Diagnosis.isWorking(shop.application())).isFalse();
         shop.pass(30);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
+    }
+
+    @Test
+    void a_proxy_that_is_cut_off_concludes_nothing_from_silence() {
+        shop.kill(shop.start(1, 1));
+        shop.getStuck(0);
+        shop.pass(120);
+        Application known = shop.application();
+        Application cutOff = Application.builder("shop", shop.now)
+                .membership(known.membership())
+                .offsets(known.offsets())
+                .observed(new ObservedPeriod(Instant.EPOCH, shop.now, Optional.of("Broker 2 is down.")))
+                .build();
+
+        assertThat(Diagnosis.of(known, true)).extracting(Problem::kind).contains(Kind.STOPPED);
+        assertThat(Diagnosis.of(cutOff, true)).isEmpty();
+        assertThat(Diagnosis.isStopped(cutOff)).isFalse();
+        assertThat(Diagnosis.isWorking(cutOff)).isFalse();
     }
 
     @Test

@@ -6,6 +6,8 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.MemberState;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
+import dev.topoxy.filters.description.store.kafka.FleetTransport;
+import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -248,6 +250,36 @@ class FleetTest {
         assertThat(one.fleet.observed(GROUP).from()).isEqualTo(now);
         assertThat(one.states()).isEqualTo(Map.of("b", MemberState.RUNNING));
         assertThat(one.removals()).isEmpty();
+    }
+
+    @Test
+    void the_last_summary_is_sent_also_if_that_takes_more_than_a_second() {
+        other.heartbeat("b", 0, 1);
+        FleetTransport slow = new FleetTransport() {
+            @Override
+            public boolean send(String groupId, byte[] message) {
+                try {
+                    Thread.sleep(1_500);
+                    one.messages.receive(groupId, message);
+                    return true;
+                } catch (InterruptedException e) {
+                    return false;
+                }
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        };
+        other.messages.join(
+                (forSidecars, interval, receiver) -> Optional.of(slow), TaskRunner.SYSTEM.newQueue("fleet"));
+        other.messages.receiving(Interest.ALL);
+
+        other.messages.close();
+
+        assertThat(one.active()).containsOnlyKeys("b");
     }
 
     @Test
