@@ -9,7 +9,7 @@ import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.application.Turnover;
+import dev.topoxy.filters.application.MemberHistory;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.version.TopologySummaryCache;
@@ -45,14 +45,14 @@ class ClusterFeaturesTest {
             try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
                 cluster.configure(on);
                 join(cluster.relaySettings(on).features());
-                Turnover before = turnover(cluster);
+                MemberHistory before = memberHistory(cluster);
                 assertThat(before.runs()).hasSize(1);
 
                 cluster.configure(config(broker, false).clusters().get(0));
                 assertThat(cluster.applications()).isEmpty();
                 cluster.configure(on);
 
-                assertThat(turnover(cluster)).isEqualTo(before);
+                assertThat(memberHistory(cluster)).isEqualTo(before);
             }
         }
     }
@@ -129,7 +129,7 @@ class ClusterFeaturesTest {
                         .setMemberId("member"));
     }
 
-    private static Turnover turnover(ClusterFeatures cluster) {
-        return cluster.applications().orElseThrow().find("shop").orElseThrow().turnover();
+    private static MemberHistory memberHistory(ClusterFeatures cluster) {
+        return cluster.applications().orElseThrow().find("shop").orElseThrow().memberHistory();
     }
 }

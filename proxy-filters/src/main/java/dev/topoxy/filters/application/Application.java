@@ -65,7 +65,7 @@ public record Application(
         TopologyState topology,
 
         GroupOffsets offsets,
-        Turnover turnover,
+        MemberHistory memberHistory,
         TopicUse topicUse,
         GroupErrors errors,
         Optional<DiscoveredGroup> discovered) {
@@ -348,7 +348,7 @@ public record Application(
         private Optional<Deployment> deployment = Optional.empty();
         private TopologyState topology = TopologyState.NONE;
         private GroupOffsets offsets = GroupOffsets.NONE;
-        private Turnover turnover = Turnover.NONE;
+        private MemberHistory memberHistory = MemberHistory.NONE;
         private TopicUse topicUse = TopicUse.NONE;
         private GroupErrors errors = GroupErrors.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
@@ -394,8 +394,8 @@ public record Application(
             return this;
         }
 
-        public Builder turnover(Turnover turnover) {
-            this.turnover = turnover;
+        public Builder memberHistory(MemberHistory memberHistory) {
+            this.memberHistory = memberHistory;
             return this;
         }
 
@@ -425,7 +425,7 @@ public record Application(
                     deployment,
                     topology,
                     offsets,
-                    turnover,
+                    memberHistory,
                     topicUse,
                     errors,
                     discovered);

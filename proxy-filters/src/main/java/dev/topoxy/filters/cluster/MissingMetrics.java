@@ -2,7 +2,7 @@ package dev.topoxy.filters.cluster;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.Turnover;
+import dev.topoxy.filters.application.MemberHistory;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class MissingMetrics {
                 application.membership().rebalances().stream()
                         .filter(rebalance -> rebalance.cause() == Cause.JOINED)
                         .map(Rebalance::time),
-                application.turnover().runs().stream().map(Turnover.Run::start));
+                application.memberHistory().runs().stream().map(MemberHistory.Run::start));
         if (Stream.concat(joined, firstSeen.stream())
                 .anyMatch(application.time().minus(FIRST_METRICS)::isBefore)) {
             return "The first metrics arrive about 20 s after the start.";

@@ -5,8 +5,8 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.LagHistories;
+import dev.topoxy.filters.application.MemberLog;
 import dev.topoxy.filters.application.TrafficSource;
-import dev.topoxy.filters.application.TurnoverLog;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
@@ -31,7 +31,7 @@ final class Snapshots {
     private final Fleet fleet;
     private final TrafficSource traffic;
     private final ClusterOffsets offsets;
-    private final TurnoverLog turnover;
+    private final MemberLog memberLog;
     private final LagHistories lags;
     private final HeapShare share;
     private final ModelClock clock;
@@ -50,7 +50,7 @@ final class Snapshots {
         this.offsets = offsets;
         this.share = share;
         this.clock = clock;
-        turnover = new TurnoverLog(fleet, share, clock);
+        memberLog = new MemberLog(fleet, share, clock);
         lags = new LagHistories(share.part(6), clock);
     }
 
@@ -130,7 +130,7 @@ final class Snapshots {
 
     /** Adds the present to the past of an application, and returns a snapshot. */
     Application advance(String name) {
-        turnover.update(name);
+        memberLog.update(name);
         traffic.learnMembers(name);
         Application application = take(name, offsets::update);
         lags.record(application);
@@ -139,7 +139,7 @@ final class Snapshots {
 
     /** Forgets the restarts of an application whose trouble is over, and returns a snapshot. */
     Application settle(String name) {
-        turnover.settle(name);
+        memberLog.settle(name);
         return of(name);
     }
 
@@ -157,7 +157,7 @@ final class Snapshots {
                 .history(lags.lastHour(name, reported).or(() -> reported))
                 .deployment(from.catalog().deployment(name))
                 .topology(from.catalog().topologyState(name))
-                .turnover(turnover.of(name))
+                .memberHistory(memberLog.of(name))
                 .topicUse(traffic.topicUse(name))
                 .errors(traffic.errors(name))
                 .discovered(discovered);

@@ -73,7 +73,7 @@ final class ErrorDiagnosis {
     private boolean isUntried(Failure failure) {
         Instant survived = failure.last().plus(Liveness.STEADY);
         return failure.operation() == Operation.WRITE
-                && Standstill.of(application)
+                && Stall.of(application)
                         .filter(stuck -> stuck.since().isBefore(survived))
                         .isPresent()
                 && application

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.Turnover.Rejoin;
+import dev.topoxy.filters.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
@@ -41,18 +41,18 @@ final class RepetitionDiagnosis {
     private static final int MANY_ABORTS = 20;
 
     private final Application application;
-    private final Optional<Standstill> standstill;
+    private final Optional<Stall> standstill;
 
     /**
      * Events that repeat.
      *
      * @param standstill present if the application has made no progress since the first of them
      */
-    private record Loop(int times, Instant since, Optional<Standstill> standstill) {}
+    private record Loop(int times, Instant since, Optional<Stall> standstill) {}
 
     private RepetitionDiagnosis(Application application) {
         this.application = application;
-        this.standstill = Standstill.of(application);
+        this.standstill = Stall.of(application);
     }
 
     static List<Problem> of(Application application) {
@@ -66,7 +66,7 @@ final class RepetitionDiagnosis {
     }
 
     private List<Rejoin> rejoins(Trigger... triggers) {
-        return application.turnover().rejoins().stream()
+        return application.memberHistory().rejoins().stream()
                 .filter(rejoin -> Set.of(triggers).contains(rejoin.trigger()))
                 .toList();
     }
@@ -184,7 +184,7 @@ final class RepetitionDiagnosis {
     /** Returns the loop that events form, if it goes on. Their times must be sorted. */
     private Optional<Loop> loop(List<Instant> events, Duration maxPeriod) {
         List<Instant> recent = events.stream()
-                .filter(application.turnover().settled()::isBefore)
+                .filter(application.memberHistory().settled()::isBefore)
                 .toList();
         return standstill
                 .flatMap(stuck ->
@@ -201,7 +201,7 @@ final class RepetitionDiagnosis {
         return events.subList(Math.max(0, first), events.size());
     }
 
-    private Optional<Loop> loopOf(List<Instant> events, Optional<Standstill> stuck) {
+    private Optional<Loop> loopOf(List<Instant> events, Optional<Stall> stuck) {
         List<Instant> rounds = new ArrayList<>();
         for (Instant event : events) {
             if (rounds.isEmpty()

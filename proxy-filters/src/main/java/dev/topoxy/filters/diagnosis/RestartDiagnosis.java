@@ -2,7 +2,7 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.application.Turnover.Run;
+import dev.topoxy.filters.application.MemberHistory.Run;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
@@ -49,22 +49,22 @@ final class RestartDiagnosis {
     private RestartDiagnosis(Application application) {
         this.application = application;
         members = application.membership().members().stream().map(Member::id).collect(Collectors.toSet());
-        runs = application.turnover().runs().stream()
-                .filter(run -> run.start().isAfter(application.turnover().settled()))
+        runs = application.memberHistory().runs().stream()
+                .filter(run -> run.start().isAfter(application.memberHistory().settled()))
                 .toList();
     }
 
     static List<Problem> of(Application application) {
-        if (application.turnover().runs().size() < REPETITIONS) {
+        if (application.memberHistory().runs().size() < REPETITIONS) {
             return List.of();
         }
         RestartDiagnosis diagnosis = new RestartDiagnosis(application);
-        return Standstill.of(application).flatMap(diagnosis::withoutProgress).or(diagnosis::withProgress).stream()
+        return Stall.of(application).flatMap(diagnosis::withoutProgress).or(diagnosis::withProgress).stream()
                 .toList();
     }
 
     /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
-    private Optional<Problem> withoutProgress(Standstill standstill) {
+    private Optional<Problem> withoutProgress(Stall standstill) {
         List<Run> ended = inSuccession(runs.stream()
                 .filter(run -> run.start().isAfter(standstill.since()) && (hasEndedSoon(run) || wasRestartedSoon(run)))
                 .toList());
@@ -97,7 +97,7 @@ final class RestartDiagnosis {
 
     private Optional<Problem> withProgress() {
         return runs.stream()
-                .collect(Collectors.groupingBy(run -> run.client().place(), TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(run -> run.client().replica(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .flatMap(atOnePlace -> withProgress(atOnePlace).stream())
@@ -161,7 +161,7 @@ final class RestartDiagnosis {
                                 && member.lastSeen().plus(SILENCE).isBefore(application.time()))
                 && runs.stream()
                         .anyMatch(next -> next.follows(run)
-                                && next.client().place().equals(run.client().place())
+                                && next.client().replica().equals(run.client().replica())
                                 && !next.client().isInProcessOf(run.client()));
     }
 

@@ -3,10 +3,10 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.MemberHistory.Run;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.application.Patience;
-import dev.topoxy.filters.application.Turnover.Run;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Member;
@@ -122,7 +122,7 @@ final class StopDiagnosis {
         return Stream.of(
                         membership.members().stream().map(Member::lastSeen),
                         departed,
-                        application.turnover().runs().stream().map(Run::end),
+                        application.memberHistory().runs().stream().map(Run::end),
                         offsets.lastCommit().stream(),
                         offsets.lastProgress().stream())
                 .flatMap(times -> times)
@@ -146,7 +146,7 @@ final class StopDiagnosis {
                         && Patience.HEARTBEAT.hasPassed(left, process.reportedAt())
                         && !Patience.RESTART.hasPassed(process.reportedAt(), application.time()));
         return reports
-                || application.turnover().runs().stream()
+                || application.memberHistory().runs().stream()
                         .max(Comparator.comparing(Run::end))
                         .flatMap(Run::left)
                         .equals(Optional.of(Trigger.POLL_TIMEOUT));

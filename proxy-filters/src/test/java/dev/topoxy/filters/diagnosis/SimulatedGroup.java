@@ -5,8 +5,8 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.MemberLog;
 import dev.topoxy.filters.application.PartitionOffsets;
-import dev.topoxy.filters.application.TurnoverLog;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.GroupKind;
@@ -58,7 +58,7 @@ public final class SimulatedGroup {
             () -> Duration.between(ReportedMetrics.NOW, now).toNanos(),
             () -> now);
     private final Fleet fleet = Fleet.of(groups);
-    private final TurnoverLog turnover = new TurnoverLog(fleet, HeapShare.unlimited(), Clocks.wall(() -> now));
+    private final MemberLog memberLog = new MemberLog(fleet, HeapShare.unlimited(), Clocks.wall(() -> now));
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
     private int members;
@@ -144,7 +144,7 @@ public final class SimulatedGroup {
     }
 
     public Application application() {
-        turnover.update(name);
+        memberLog.update(name);
         Membership known = fleet.membership(name);
         return new Application(
                 name,
@@ -162,7 +162,7 @@ public final class SimulatedGroup {
                 Optional.empty(),
                 TopologyState.NONE,
                 offsets.get(),
-                turnover.of(name),
+                memberLog.of(name),
                 TopicUse.NONE,
                 new GroupErrors(
                         List.of(),

@@ -19,7 +19,7 @@ import java.util.OptionalInt;
  * @param since time of the last progress
  * @param suspects number of records from the committed offset on, among which a failure before the next commit must be
  */
-public record Standstill(List<PartitionOffsets> partitions, Instant since, long suspects) {
+public record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
 
     /** Time that may pass until the proxy learns that records wait. */
     private static final Duration NOTICED_AFTER = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ public record Standstill(List<PartitionOffsets> partitions, Instant since, long 
     private static final int MIN_SUSPECTS = 100;
 
     /** Returns the standstill of an application, unless no record waits. */
-    static Optional<Standstill> of(Application application) {
+    static Optional<Stall> of(Application application) {
         Instant now = application.time();
         List<PartitionOffsets> waiting = application.offsets().partitions().stream()
                 .filter(partition -> partition.lag().orElse(0) > 0)
@@ -45,7 +45,7 @@ public record Standstill(List<PartitionOffsets> partitions, Instant since, long 
                     PartitionOffsets first = longest.get(0);
                     double uncommitted = first.arrivingPerSecond().orElse(0)
                             * application.offsets().commitInterval().toSeconds();
-                    return new Standstill(
+                    return new Stall(
                             longest, since, Math.min(backlog(first).records(), MIN_SUSPECTS + (long) uncommitted));
                 });
     }
@@ -90,8 +90,7 @@ public record Standstill(List<PartitionOffsets> partitions, Instant since, long 
 
     /** Returns a sentence that says where else the record may be, after a space. Empty for a single partition. */
     String alternatives() {
-        List<String> others =
-                partitions.stream().skip(1).map(Standstill::position).toList();
+        List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
         return others.isEmpty()
                 ? ""
                 : " It also stands at " + String.join("; ", others.subList(0, Math.min(3, others.size())))

@@ -16,13 +16,13 @@ import java.util.function.Function;
  * @param rejoins oldest first
  * @param settled time when the group last got out of a loop; what happened before does not count again
  */
-public record Turnover(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
+public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
 
-    public static final Turnover NONE = new Turnover(List.of(), List.of(), Instant.EPOCH);
+    public static final MemberHistory NONE = new MemberHistory(List.of(), List.of(), Instant.EPOCH);
 
     private static final int MAX_ENTRIES = 100;
 
-    public Turnover {
+    public MemberHistory {
         runs = newest(runs, Run::start);
         rejoins = newest(rejoins, Rejoin::time);
     }
@@ -43,7 +43,7 @@ public record Turnover(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
     public record Client(String id, String address, String instance, Optional<String> processId, OptionalInt thread) {
 
         /** Returns what a restart of the instance does not change. A generated name ends in a part of the process id. */
-        public String place() {
+        public String replica() {
             return address + " " + instance.replaceFirst(" \\(\\p{XDigit}{8}\\)$", "");
         }
 
@@ -101,12 +101,12 @@ public record Turnover(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
     public record Rejoin(Client client, Trigger trigger, Instant time) {}
 
     /** Combines what several proxies have seen. Each run and each rejoin comes from the proxy through which it joined. */
-    static Turnover of(List<Turnover> parts) {
-        return new Turnover(
+    static MemberHistory of(List<MemberHistory> parts) {
+        return new MemberHistory(
                 parts.stream().flatMap(part -> part.runs.stream()).toList(),
                 parts.stream().flatMap(part -> part.rejoins.stream()).toList(),
                 parts.stream()
-                        .map(Turnover::settled)
+                        .map(MemberHistory::settled)
                         .max(Comparator.naturalOrder())
                         .orElse(Instant.EPOCH));
     }

@@ -2,9 +2,9 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.application.Turnover.Client;
-import dev.topoxy.filters.application.Turnover.Rejoin;
-import dev.topoxy.filters.application.Turnover.Run;
+import dev.topoxy.filters.application.MemberHistory.Client;
+import dev.topoxy.filters.application.MemberHistory.Rejoin;
+import dev.topoxy.filters.application.MemberHistory.Run;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Shared;
 import dev.topoxy.filters.group.GroupKind;
@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Keeps the {@link Turnover} of each group, and shares it with other proxies.  Thread-safe. */
-public final class TurnoverLog {
+/** Keeps the {@link MemberHistory} of each group, and shares it with other proxies.  Thread-safe. */
+public final class MemberLog {
 
     private static final Duration KEPT = Duration.ofHours(1);
 
@@ -45,28 +45,28 @@ public final class TurnoverLog {
     private static final int MAX_CHARS = 200;
     private static final int SHARE_DIVISOR = 16;
 
-    private final BoundedMap<String, Turnover> groups;
-    private final Shared<Turnover> elsewhere;
+    private final BoundedMap<String, MemberHistory> groups;
+    private final Shared<MemberHistory> elsewhere;
     private final Fleet fleet;
     private final InstantSource clock;
 
     /** Creates a log that listens to the groups of a fleet. */
-    public TurnoverLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
+    public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
         this.groups = new BoundedMap<>(groupsShare.part(SHARE_DIVISOR), KEPT, clock::nanoTime);
         this.fleet = fleet;
         this.clock = clock;
         this.elsewhere = fleet.share(
-                "turnover", Turnover.class, new Shared.Source<>(fleet.groups()::groupIds, this::ofClientsHere));
+                "turnover", MemberHistory.class, new Shared.Source<>(fleet.groups()::groupIds, this::ofClientsHere));
         fleet.groups().subscribe(this::record);
     }
 
     /** Returns what all proxies have seen, including sidecars that have ended with their instance. */
-    public Turnover of(String group) {
-        return Turnover.of(Stream.concat(Stream.ofNullable(groups.get(group)), elsewhere.all(group).stream())
+    public MemberHistory of(String group) {
+        return MemberHistory.of(Stream.concat(Stream.ofNullable(groups.get(group)), elsewhere.all(group).stream())
                 .toList());
     }
 
-    private Optional<Turnover> ofClientsHere(String group) {
+    private Optional<MemberHistory> ofClientsHere(String group) {
         return Optional.ofNullable(groups.get(group))
                 .filter(known -> !known.runs().isEmpty() || !known.rejoins().isEmpty());
     }
@@ -96,7 +96,7 @@ public final class TurnoverLog {
         }
     }
 
-    private Turnover arrived(Turnover known, Origin origin, Join join) {
+    private MemberHistory arrived(MemberHistory known, Origin origin, Join join) {
         Instant now = clock.instant();
         Client client = client(origin, join.profile());
         // With the classic protocol, a client returns under a new member id.
@@ -109,7 +109,7 @@ public final class TurnoverLog {
                                 && run.client().address().equals(client.address())));
         if (earlier.isPresent()) {
             Run run = earlier.get();
-            Turnover next = replace(known, earlier, run.rejoined(origin.memberId(), now));
+            MemberHistory next = replace(known, earlier, run.rejoined(origin.memberId(), now));
             if (run.left().equals(Optional.of(Trigger.POLL_TIMEOUT))) {
                 return next;
             }
@@ -147,7 +147,7 @@ public final class TurnoverLog {
                 && run.joined().plus(maxPollInterval.dividedBy(2)).isBefore(run.end());
     }
 
-    private Turnover left(Turnover known, Origin origin, Trigger trigger) {
+    private MemberHistory left(MemberHistory known, Origin origin, Trigger trigger) {
         Instant now = clock.instant();
         Optional<Run> earlier = last(known, run -> run.member().equals(origin.memberId()));
         if (earlier.flatMap(Run::left).isPresent()) {
@@ -161,12 +161,12 @@ public final class TurnoverLog {
                 Instant.EPOCH,
                 now,
                 Optional.empty()));
-        Turnover next = replace(known, earlier, run.until(now, Optional.of(trigger)));
+        MemberHistory next = replace(known, earlier, run.until(now, Optional.of(trigger)));
         return trigger == Trigger.POLL_TIMEOUT ? with(next, new Rejoin(run.client(), trigger, now)) : next;
     }
 
     /** A slow member that does not release its tasks is removed after {@code max.poll.interval.ms}, before it can leave. */
-    private Turnover fenced(Turnover known, Origin origin) {
+    private MemberHistory fenced(MemberHistory known, Origin origin) {
         return last(known, run -> run.member().equals(origin.memberId())).isPresent()
                 ? left(known, origin, Trigger.UNKNOWN)
                 : known;
@@ -178,7 +178,7 @@ public final class TurnoverLog {
                 id,
                 origin.client().address().getHostAddress(),
                 Member.instance(origin.client(), profile),
-                profile.processId().map(TurnoverLog::shortened),
+                profile.processId().map(MemberLog::shortened),
                 Member.thread(id));
     }
 
@@ -186,19 +186,19 @@ public final class TurnoverLog {
         return name.substring(0, Math.min(name.length(), MAX_CHARS));
     }
 
-    private static Optional<Run> last(Turnover known, Predicate<Run> condition) {
+    private static Optional<Run> last(MemberHistory known, Predicate<Run> condition) {
         return known.runs().stream().filter(condition).max(Comparator.comparing(Run::end));
     }
 
-    private static Turnover replace(Turnover known, Optional<Run> earlier, Run run) {
+    private static MemberHistory replace(MemberHistory known, Optional<Run> earlier, Run run) {
         List<Run> runs = new ArrayList<>(known.runs());
         earlier.ifPresent(runs::remove);
         runs.add(run);
-        return new Turnover(runs, known.rejoins(), known.settled());
+        return new MemberHistory(runs, known.rejoins(), known.settled());
     }
 
-    private static Turnover with(Turnover known, Rejoin rejoin) {
-        return new Turnover(
+    private static MemberHistory with(MemberHistory known, Rejoin rejoin) {
+        return new MemberHistory(
                 known.runs(),
                 Stream.concat(known.rejoins().stream(), Stream.of(rejoin)).toList(),
                 known.settled());
@@ -215,7 +215,7 @@ public final class TurnoverLog {
         Predicate<Instant> isKept = time -> time.isAfter(now.minus(KEPT)) && !time.isAfter(now.plus(TOGETHER));
         change(
                 group,
-                known -> new Turnover(
+                known -> new MemberHistory(
                         known.runs().stream()
                                 .map(run -> run.left().isPresent()
                                         ? run
@@ -230,13 +230,13 @@ public final class TurnoverLog {
 
     /** Notes that a group has got past the record that kept it in a loop. */
     public void settle(String group) {
-        change(group, known -> new Turnover(known.runs(), known.rejoins(), clock.instant()));
+        change(group, known -> new MemberHistory(known.runs(), known.rejoins(), clock.instant()));
     }
 
-    private void change(String group, UnaryOperator<Turnover> change) {
+    private void change(String group, UnaryOperator<MemberHistory> change) {
         groups.compute(group, known -> {
-            Turnover next = change.apply(Objects.requireNonNullElse(known, Turnover.NONE));
-            return next.equals(Turnover.NONE) ? null : next;
+            MemberHistory next = change.apply(Objects.requireNonNullElse(known, MemberHistory.NONE));
+            return next.equals(MemberHistory.NONE) ? null : next;
         });
     }
 }
