@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -100,12 +101,13 @@ public final class ClusterOffsets {
                 .topicUse(traffic.topicUse(name))
                 .build();
         OffsetSources sources = sources(name);
-        // Without word from the others, any of them may have a partition that this proxy has not carried last.
-        boolean hearsOthers = (fleet.isShared() || sources.hasOthers())
-                && known.observed().whyIncomplete().isEmpty();
+        boolean isAlone = !fleet.isShared() && !sources.hasOthers();
+        boolean hearsOthers = !isAlone && known.observed().whyIncomplete().isEmpty();
+        // A proxy that this one does not hear may export any partition that was not last read here.
+        Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
+                && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
         return judge(known, sources.merged())
-                .only(each -> sources.isClosestTo(each.name())
-                        && (hearsOthers || (sources.hasCarried(each.name()) && !each.readElsewhere())));
+                .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
     }
 
     private OffsetSources sources(String group) {

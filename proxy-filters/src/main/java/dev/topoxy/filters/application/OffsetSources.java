@@ -13,12 +13,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The facts of all proxies about one group. Each proxy works out from them, with the same result, which one exports a
- * partition and asks the brokers for it: the one that has carried its last fetch, or else its commits.
- */
+ * The facts of all proxies about one group. Each proxy works out from them, with the same result, which one asks the
+ * brokers for a partition and which one exports it. */
 final class OffsetSources {
 
-    /** How close a proxy is to a partition. */
+    /** How close a proxy is to a partition. The closest has carried its last fetch, or else its commits. */
     private record Rank(long fetchOrder, boolean seesCommits, long proxy) {
         static final Comparator<Rank> ORDER = Comparator.comparingLong(Rank::fetchOrder)
                 .thenComparing(Rank::seesCommits)
@@ -41,6 +40,8 @@ final class OffsetSources {
     private final Map<TopicPartition, PartitionFacts> ofOthers = new HashMap<>();
 
     private final Set<TopicPartition> askedByOthers = new HashSet<>();
+
+    private final Set<TopicPartition> exportedByOthers = new HashSet<>();
     private final Map<TopicPartition, PartitionFacts> ownPartitions = new HashMap<>();
 
     /**
@@ -60,6 +61,9 @@ final class OffsetSources {
         own.partitions().forEach(each -> ownPartitions.put(each.name(), each));
         for (GroupFacts other : others) {
             other.partitions().stream()
+                    .filter(each -> exportsRatherThanThisProxy(each, other))
+                    .forEach(each -> exportedByOthers.add(each.name()));
+            other.partitions().stream()
                     .filter(each -> outranksThisProxy(each, other))
                     .forEach(each -> {
                         ofOthers.put(each.name(), each);
@@ -73,6 +77,17 @@ final class OffsetSources {
     private boolean outranksThisProxy(PartitionFacts partition, GroupFacts other) {
         PartitionFacts here = ownPartitions.get(partition.name());
         return here == null || Rank.ORDER.compare(Rank.of(partition, other), Rank.of(here, own)) > 0;
+    }
+
+    /** The closest proxy would change with each new connection of a client that restarts, faster than the others notice. */
+    private boolean exportsRatherThanThisProxy(PartitionFacts partition, GroupFacts other) {
+        PartitionFacts here = ownPartitions.get(partition.name());
+        return here == null
+                || (isCarried(partition) == isCarried(here) ? other.proxy() > own.proxy() : isCarried(partition));
+    }
+
+    private static boolean isCarried(PartitionFacts partition) {
+        return partition.lastClient().or(partition::committer).isPresent();
     }
 
     GroupFacts merged() {
@@ -89,6 +104,11 @@ final class OffsetSources {
         return !ofOthers.containsKey(partition);
     }
 
+    /** Returns whether no other proxy exports a partition. One of those that have carried it does. */
+    boolean exports(TopicPartition partition) {
+        return !exportedByOthers.contains(partition);
+    }
+
     /** Returns whether no closer proxy can ask the brokers for a partition. */
     boolean asksFor(TopicPartition partition) {
         return !askedByOthers.contains(partition);
@@ -97,7 +117,7 @@ final class OffsetSources {
     /** Returns whether the group has read a partition through this proxy. */
     boolean hasCarried(TopicPartition partition) {
         return Optional.ofNullable(ownPartitions.get(partition))
-                .flatMap(each -> each.lastClient().or(each::committer))
+                .filter(OffsetSources::isCarried)
                 .isPresent();
     }
 
@@ -110,7 +130,7 @@ final class OffsetSources {
     boolean isSuperseded(PartitionFacts here) {
         PartitionFacts closer = ofOthers.get(here.name());
         return closer != null
-                && closer.committer().isPresent()
+                && closer.commit().isPresent()
                 && closer.fetch().isPresent()
                 && Patience.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
     }

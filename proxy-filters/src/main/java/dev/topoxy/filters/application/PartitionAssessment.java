@@ -60,7 +60,10 @@ final class PartitionAssessment {
         } else if (isBlocked()) {
             return PartitionState.BLOCKED;
         } else if (backlog.isEmpty()) {
-            return PartitionState.UNKNOWN;
+            // A slow consumer may not fetch for minutes, but its records are overdue by the last known end, too.
+            return figures.progress().holds(PartitionProgress.Condition.OVERDUE)
+                    ? PartitionState.BEHIND
+                    : PartitionState.UNKNOWN;
         } else if (isHeld()) {
             return PartitionState.HELD;
         } else if (backlog.get().overdue() == 0) {
@@ -81,6 +84,7 @@ final class PartitionAssessment {
     private boolean isBlocked() {
         Duration patience = rhythm.blockedAfter(figures.partition().isFetched(group));
         return group.isCurrent(figures.commitKnownAt())
+                && figures.hasRecordsForCertain()
                 && figures.unprocessedFor().compareTo(patience) >= 0
                 && memberWithoutProgress.compareTo(patience) >= 0;
     }

@@ -44,10 +44,10 @@ final class PartitionFigures {
         progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
         progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
 
-        boolean isWaiting = recordsBefore(readableEnd()) > 0;
+        boolean isWaiting = recordsBefore(readableEnd()) > 0 && !mayBeMarkers();
         facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
         progress.note(Condition.WAITING, isWaiting, endKnownAt());
-        if (move != Move.NONE) {
+        if (move == Move.ADVANCED || move == Move.JUMPED) {
             progress.notBefore(
                     Condition.WAITING,
                     Math.max(
@@ -58,7 +58,10 @@ final class PartitionFigures {
         long now = group.observedUntil();
         boolean isRead = hasLiveMember() && hasBegunToRead() && !isRestoring();
         progress.note(Condition.READING, isRead && memberIs(MemberState.RUNNING) && !isIdle(), now);
-        progress.note(Condition.OVERDUE, isRead && isCurrent() && overdue() > Position.LIKELY_MARKERS, now);
+        progress.note(
+                Condition.OVERDUE,
+                isRead && group.isCurrent(commitKnownAt()) && overdue() > Position.LIKELY_MARKERS,
+                now);
     }
 
     private long steady(Optional<Instant> time) {
@@ -136,6 +139,10 @@ final class PartitionFigures {
         if (progress.holds(Condition.COMMIT_UNDECIDED)) {
             return progress.since(Condition.COMMIT_UNDECIDED);
         }
+        if (facts.commit().isEmpty() && !group.commits() && position.emptyFrom() >= 0) {
+            // Its fetches would only show its progress if it never committed.
+            return Uptime.NEVER;
+        }
         long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
         return isAttended()
                 ? group.now().millis()
@@ -143,7 +150,7 @@ final class PartitionFigures {
     }
 
     /** Returns whether a live member has the partition, and its commits are seen. A released proxy may not share them. */
-    boolean isAttended() {
+    private boolean isAttended() {
         return hasLiveMember()
                 && !partition.isGuessed()
                 && facts.lastClient().or(facts::committer).isPresent();
@@ -193,8 +200,17 @@ final class PartitionFigures {
         return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
     }
 
+    private boolean mayBeMarkers() {
+        return facts.fetch().isEmpty() && records() <= Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. */
+    boolean hasRecordsForCertain() {
+        return facts.fetch().isPresent() || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
+    }
+
     Optional<Backlog> backlog() {
-        boolean mayBeMarkers = facts.fetch().isEmpty() && records() <= Position.LIKELY_MARKERS;
+        boolean mayBeMarkers = mayBeMarkers();
         return isCurrent()
                 ? Optional.of(new Backlog(
                         progress.offset(),

@@ -132,6 +132,12 @@ public record PartitionOffsets(
         return backlog.stream().mapToLong(Backlog::records).findFirst();
     }
 
+    /** Returns the number of records that wait at least, also if the end of the partition is not current. */
+    public long leastLag() {
+        return lag().orElseGet(() -> commit.flatMap(known -> log.map(last -> Math.max(0, last.end() - known.offset)))
+                .orElse(0L));
+    }
+
     public TopicPartition name() {
         return new TopicPartition(topic, partition);
     }

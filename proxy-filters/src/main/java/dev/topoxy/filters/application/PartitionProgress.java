@@ -42,6 +42,7 @@ final class PartitionProgress {
 
     private long processedTo = -1;
     private long offset = -1;
+    private long seek = -1;
     private long lastStable = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
@@ -85,6 +86,7 @@ final class PartitionProgress {
         copy.readAt = readAt;
         copy.processedTo = processedTo;
         copy.offset = offset;
+        copy.seek = seek;
         copy.lastStable = lastStable;
         copy.lastMove = lastMove;
         copy.movedAt = movedAt;
@@ -150,7 +152,9 @@ final class PartitionProgress {
     /** What a consumer has skipped stays skipped when later records arrive, until it fetches that again. */
     private void skipUnreadable(PartitionFacts facts, Position position, Move move) {
         long start = facts.log().map(log -> log.start().orElse(-1)).orElse(-1L);
-        long from = move == Move.NONE && position.emptyTo() >= offset ? Math.max(offset, processedTo) : processedTo;
+        boolean staysSkipped = move == Move.NONE && position.emptyTo() >= offset && position.seek() == seek;
+        seek = position.seek();
+        long from = staysSkipped ? Math.max(offset, processedTo) : processedTo;
         if (move == Move.NONE && start > offset) {
             measureAnew();
         }
@@ -208,7 +212,10 @@ final class PartitionProgress {
             since.remove(Condition.TRANSACTION_OPEN);
         }
         lastStable = log.readableEnd();
-        note(Condition.TRANSACTION_OPEN, log.readableEnd() < log.end(), knownAt);
+        note(
+                Condition.TRANSACTION_OPEN,
+                log.readableEnd() < log.end(),
+                log.openSince().map(group.now()::toMillis).orElse(knownAt));
     }
 
     /** Records whether a condition holds. If it has just begun, that was at the given time. */

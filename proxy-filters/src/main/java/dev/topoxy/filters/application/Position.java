@@ -10,8 +10,9 @@ import java.time.Instant;
  * @param isCommit whether that is the committed offset
  * @param emptyFrom the start of the last offsets that its consumer has fetched without getting a record
  * @param emptyTo the offset after them
+ * @param seek the offset at which its consumer began to fetch
  */
-record Position(long processedTo, boolean isCommit, long emptyFrom, long emptyTo) {
+record Position(long processedTo, boolean isCommit, long emptyFrom, long emptyTo, long seek) {
     /** A partition can end with a marker for each of its producers. Only a fetch tells them from records. */
     static final int LIKELY_MARKERS = 2;
 
@@ -20,7 +21,7 @@ record Position(long processedTo, boolean isCommit, long emptyFrom, long emptyTo
         Instant committedSince =
                 facts.commit().map(PartitionFacts.Commit::since).orElse(Instant.EPOCH);
         if (facts.fetch().isEmpty()) {
-            return new Position(committed >= 0 ? committed : endIfUnused(facts), committed >= 0, -1, -1);
+            return new Position(committed >= 0 ? committed : endIfUnused(facts), committed >= 0, -1, -1, -1);
         }
         PartitionFacts.Fetch fetch = facts.fetch().get();
         boolean isCommit = committed >= 0
@@ -33,7 +34,8 @@ record Position(long processedTo, boolean isCommit, long emptyFrom, long emptyTo
                 isCommit ? committed : groupCommits ? fetch.seek().offset() : fetch.offset(),
                 isCommit,
                 fetch.recordsTo(),
-                isOutdated ? -1 : fetch.offset());
+                isOutdated ? -1 : fetch.offset(),
+                fetch.seek().offset());
     }
 
     /** Nothing can wait in a partition that has neither records nor a commit. */

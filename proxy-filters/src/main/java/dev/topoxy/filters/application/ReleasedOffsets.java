@@ -16,6 +16,7 @@ final class ReleasedOffsets {
     /** Returns the facts that a snapshot implies. */
     static GroupFacts factsOf(GroupOffsets shared) {
         return new GroupFacts(
+                // It cannot know that another proxy exports its partitions, so it must win that choice.
                 Long.MAX_VALUE,
                 shared.partitions().stream()
                         .filter(each -> !each.readElsewhere())
@@ -56,7 +57,7 @@ final class ReleasedOffsets {
                         .map(open -> new PartitionFacts.Transaction(open.offset(), open.transactionalId())));
     }
 
-    /** Such a proxy exports the partitions of its members, whichever proxy carries their fetches. */
+    /** Such a proxy asks for the partitions of its members, whichever proxy carries their fetches. */
     private static PartitionFacts.Fetch fetchFrom(long offset, PartitionOffsets shared) {
         long order =
                 shared.member().isPresent() ? Long.MAX_VALUE : shared.readAt().toEpochMilli();

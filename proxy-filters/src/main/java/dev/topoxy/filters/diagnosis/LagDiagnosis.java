@@ -175,7 +175,14 @@ final class LagDiagnosis {
                                         .distinct()
                                         .toList()) + " sent no heartbeat for "
                                 + HumanReadable.duration(Duration.between(since, application.time())) + ". "
-                                + (first.backlog().isPresent() ? waiting(lag(unattended)) + ". " : "")
+                                + (first.backlog().isPresent()
+                                        ? waiting(lag(unattended)) + " in "
+                                                + HumanReadable.names(unattended.stream()
+                                                        .map(PartitionOffsets::topic)
+                                                        .distinct()
+                                                        .toList())
+                                                + ". "
+                                        : "")
                                 + "The others only take over after session.timeout.ms. Start the instance again, or remove its members from the group.",
                         since)
                 .inTopic(first.topic())
@@ -242,8 +249,7 @@ final class LagDiagnosis {
     private static boolean isFallingBehind(List<PartitionOffsets> partitions) {
         Trend trend = Trend.sum(partitions).orElseThrow();
         long overdue = partitions.stream()
-                .flatMap(each -> each.backlog().stream())
-                .mapToLong(Backlog::overdue)
+                .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
                 .sum();
         boolean isFarBehind = Patience.FAR_BEHIND.isOverAfter(trend.behind())
                 && overdue
@@ -261,14 +267,14 @@ final class LagDiagnosis {
         Trend trend = Trend.sum(behind).orElseThrow();
         int total = inTopic.partitions().size();
         String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
-        String text = waiting(records)
+        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records)
                 + inTopic.age()
                         .map(age -> ", the oldest for " + HumanReadable.duration(age))
                         .orElse("") + ". "
                 + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
                 + " are processed" + scope + ". ";
         PartitionOffsets highest = behind.stream()
-                .max(Comparator.comparingLong(each -> each.lag().orElse(0)))
+                .max(Comparator.comparingLong(PartitionOffsets::leastLag))
                 .orElseThrow();
         List<PartitionOffsets> ofMember =
                 inTopic.only(each -> each.member().equals(highest.member())).partitions();
@@ -280,12 +286,15 @@ final class LagDiagnosis {
                         text + advice,
                         application.time().minus(trend.behind()))
                 .inTopic(topic);
-        if (total > 1 && highest.lag().orElse(0) >= NEARLY_ALL * records) {
+        if (total > 1 && highest.leastLag() >= NEARLY_ALL * records) {
             problems.add(locate(
                     problem.apply(
                             "Nearly all are in partition " + highest.partition() + ", so more instances do not help."),
                     highest,
-                    highest.backlog().orElseThrow().offset()));
+                    highest.backlog()
+                            .map(Backlog::offset)
+                            .or(() -> highest.commit().map(PartitionOffsets.Commit::offset))
+                            .orElse(0L)));
         } else if (instance.isPresent()
                 && ofMember.size() < inTopic.partitions().size()
                 && lag(ofMember) >= NEARLY_ALL * records) {
@@ -305,7 +314,7 @@ final class LagDiagnosis {
     }
 
     private static long lag(List<PartitionOffsets> partitions) {
-        return partitions.stream().flatMapToLong(each -> each.lag().stream()).sum();
+        return partitions.stream().mapToLong(PartitionOffsets::leastLag).sum();
     }
 
     private static String waiting(long records) {

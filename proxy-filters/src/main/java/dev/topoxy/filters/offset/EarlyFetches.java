@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
  */
 final class EarlyFetches {
 
-    /** Time from the first fetch of a connection within which a member has sent a heartbeat. */
-    static final long WINDOW_MS = 15_000;
+    /** Time from the first fetch of a connection within which its member is known, also from another proxy. */
+    static final long WINDOW_MS = 45_000;
 
     private static final int MAX_PER_SESSION = 100;
 

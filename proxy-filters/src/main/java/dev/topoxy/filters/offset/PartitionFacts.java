@@ -87,8 +87,10 @@ public record PartitionFacts(
      *
      * @param lastStable empty if the group also reads open transactions
      * @param end the high watermark
+     * @param openSince when a proxy first saw the transaction that is open at the last stable offset
      */
-    public record Log(OptionalLong start, OptionalLong lastStable, long end, Instant knownAt) {
+    public record Log(
+            OptionalLong start, OptionalLong lastStable, long end, Instant knownAt, Optional<Instant> openSince) {
 
         /** Returns the offset up to which the group can read. */
         public long readableEnd() {
@@ -168,7 +170,15 @@ public record PartitionFacts(
                                     .toList(),
                             Log::knownAt)
                     .orElse(last);
-            return new Log(withStart.start, last.lastStable, last.end, last.knownAt);
+            return new Log(
+                    withStart.start,
+                    last.lastStable,
+                    last.end,
+                    last.knownAt,
+                    logs.stream()
+                            .filter(each -> each.lastStable.equals(last.lastStable))
+                            .flatMap(each -> each.openSince.stream())
+                            .min(Comparator.naturalOrder()));
         });
     }
 

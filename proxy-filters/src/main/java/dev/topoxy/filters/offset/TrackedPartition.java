@@ -23,6 +23,7 @@ final class TrackedPartition {
     private long lastStable = -1;
     private long end = -1;
     private long endKnownAt = Uptime.NEVER;
+    private long openSince = Uptime.NEVER;
 
     private @Nullable Gap gap;
     private PartitionFacts.@Nullable Transaction transaction;
@@ -97,6 +98,8 @@ final class TrackedPartition {
         if (offset >= 0 && time >= endKnownAt) {
             // A lower end belongs to a new topic of the same name.
             start = offset < start ? -1 : start;
+            boolean isOpen = stable >= 0 && stable < offset;
+            openSince = !isOpen ? Uptime.NEVER : stable == lastStable && openSince != Uptime.NEVER ? openSince : time;
             lastStable = Math.min(stable, offset);
             end = offset;
             endKnownAt = time;
@@ -120,7 +123,11 @@ final class TrackedPartition {
                 end < 0
                         ? Optional.empty()
                         : Optional.of(new PartitionFacts.Log(
-                                known(start), known(lastStable), end, now.toInstant(endKnownAt()))),
+                                known(start),
+                                known(lastStable),
+                                end,
+                                now.toInstant(endKnownAt()),
+                                now.toOptional(openSince))),
                 Optional.ofNullable(gap)
                         .map(each -> new PartitionFacts.Loss(each.from, each.to, now.toInstant(each.noticedAt))),
                 Optional.ofNullable(transaction));

@@ -54,7 +54,8 @@ class GroupFactsTest {
                                                 : OptionalLong.of(random.nextInt(2)),
                                         OptionalLong.empty(),
                                         1 + random.nextInt(3),
-                                        time.get())),
+                                        time.get(),
+                                        maybe(random, time.get()))),
                         maybe(random, new PartitionFacts.Loss(0, offset.getAsLong(), time.get())),
                         maybe(random, new PartitionFacts.Transaction(offset.getAsLong(), maybe(random, "importer")))))
                 .toList();

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.replay;
 
+import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.recording.Mark.Fault;
 import dev.topoxy.filters.replay.Plan.Disturbance;
@@ -162,6 +163,16 @@ final class Allowance {
     /** Returns whether a proxy may answer "unknown" with a reason, because the plan has taken its right to query. */
     boolean excusesUnknown(Shown shown) {
         return lacksRights() && shown.whyUnknown().isPresent();
+    }
+
+    /**
+     * Returns whether a proxy may report that an application has stopped, although no record waits. Without the right to
+     * query, it cannot tell that the application is a job that has done its work.
+     */
+    boolean excusesStop(Problem alarm, Shown shown) {
+        return alarm.kind() == Problem.Kind.STOPPED
+                && lacksRights()
+                && tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at()) < shown.at() - LISTING;
     }
 
     boolean lacksRights() {

@@ -127,6 +127,9 @@ final class Oracle {
         List<Trouble> present =
                 troubles.stream().filter(trouble -> covers(trouble, shown)).toList();
         for (Problem alarm : shown.alarms()) {
+            if (allowance.excusesStop(alarm, shown)) {
+                continue;
+            }
             if (present.isEmpty()) {
                 report(shown, Type.FALSE_ALARM, "no alarm", alarm);
             } else if (present.stream().noneMatch(trouble -> trouble.right.test(alarm.kind()))) {

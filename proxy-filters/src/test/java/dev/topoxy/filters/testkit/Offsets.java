@@ -58,7 +58,8 @@ public final class Offsets {
                         overdue > 0 ? PartitionState.BEHIND : PartitionState.CURRENT)
                 .readAt(since)
                 .commit(Optional.of(new PartitionOffsets.Commit(committed, since, true)))
-                .log(Optional.of(new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.of(end), end, now)))
+                .log(Optional.of(
+                        new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.of(end), end, now, Optional.empty())))
                 .backlog(Optional.of(new PartitionOffsets.Backlog(committed, records, overdue, waited, waited, false)))
                 .build();
     }
