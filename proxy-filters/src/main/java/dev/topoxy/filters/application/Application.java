@@ -20,7 +20,7 @@ import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.traffic.GroupErrors;
-import dev.topoxy.filters.traffic.Liveness;
+import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.TopologyState;
 import java.time.Duration;
@@ -305,13 +305,13 @@ public record Application(
     public String nameOf(String instance) {
         return errors.instances().stream()
                 .filter(each -> each.instance().equals(instance))
-                .max(Comparator.comparing(Liveness::seen))
+                .max(Comparator.comparing(InstanceHeartbeats::seen))
                 .map(this::listedName)
                 .orElse(instance);
     }
 
     /** The list appends an address or a process id to a name that several instances have. */
-    private String listedName(Liveness instance) {
+    private String listedName(InstanceHeartbeats instance) {
         String address = instance.source().address();
         return membership.members().stream()
                 .filter(member -> member.clientId().equals(instance.clientId()))

@@ -4,7 +4,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
-import dev.topoxy.filters.traffic.Liveness;
+import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.Throttling;
 import dev.topoxy.filters.traffic.TopicUse;
@@ -49,7 +49,7 @@ final class ErrorDiagnosis {
         List<Problem> found = new ArrayList<>();
         diagnosis.failures().forEach(problem -> addIfNew(found, problem));
         if (found.isEmpty()) {
-            found.addAll(PartitionDiagnosis.of(application));
+            found.addAll(PartitionCountDiagnosis.of(application));
         }
         diagnosis.throttling().forEach(problem -> addIfNew(found, problem));
         return found;
@@ -71,7 +71,7 @@ final class ErrorDiagnosis {
 
     /** Returns whether the application runs again after a failed write, but has not got that far yet. */
     private boolean isUntried(Failure failure) {
-        Instant survived = failure.last().plus(Liveness.STEADY);
+        Instant survived = failure.last().plus(InstanceHeartbeats.STEADY);
         return failure.operation() == Operation.WRITE
                 && Stall.of(application)
                         .filter(stuck -> stuck.since().isBefore(survived))
@@ -121,7 +121,7 @@ final class ErrorDiagnosis {
             case FATAL ->
                 failure.operation().precedesMembership()
                         // The next heartbeat of a running member would have ended this failure.
-                        ? !failure.succeededSince() && hasPassed(Liveness.STEADY, failure.since())
+                        ? !failure.succeededSince() && hasPassed(InstanceHeartbeats.STEADY, failure.since())
                         : hasStruck(failure);
         };
     }
@@ -130,7 +130,7 @@ final class ErrorDiagnosis {
     private boolean hasStruck(Failure failure) {
         boolean unresolved = !failure.succeededSince() && hasPassed(RETRY, failure.since());
         boolean died = errors.lastSeen(failure.source().instance())
-                .filter(seen -> hasPassed(Liveness.STEADY, seen))
+                .filter(seen -> hasPassed(InstanceHeartbeats.STEADY, seen))
                 .isPresent();
         boolean loops = failure.count() > 1 && errors.hasJoinedAfter(failure.first());
         return unresolved || died || loops;

@@ -109,13 +109,13 @@ final class StatusDiagnosis {
     private Problem wrongPartitions() {
         Matcher counts = COUNTS.matcher(status.message());
         if (counts.find()) {
-            return PartitionDiagnosis.tooFew(
+            return PartitionCountDiagnosis.tooFew(
                     application, counts.group(1), Integer.parseInt(counts.group(3)), counts.group(2), status.first());
         }
         return problem(
                 Kind.PARTITION_MISMATCH,
                 "Topics have different numbers of partitions",
-                PartitionDiagnosis.JOIN_ADVICE + ErrorText.quoted(status.message()));
+                PartitionCountDiagnosis.JOIN_ADVICE + ErrorText.quoted(status.message()));
     }
 
     private Optional<Problem> missingInternal() {

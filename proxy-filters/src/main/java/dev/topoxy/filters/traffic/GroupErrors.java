@@ -19,7 +19,7 @@ public record GroupErrors(
         List<Failure> failures,
         List<Throttling> throttling,
         Transactions transactions,
-        List<Liveness> instances,
+        List<InstanceHeartbeats> instances,
         Optional<Instant> lastAssigned,
         Optional<Instant> unassignedSince) {
 
@@ -70,11 +70,11 @@ public record GroupErrors(
      * is dead or restarts in a loop.
      */
     public boolean hasOutlived(Failure failure) {
-        for (Liveness each : instances) {
+        for (InstanceHeartbeats each : instances) {
             boolean affected = failure.succeededSince()
                     || each.instance().equals(failure.source().instance());
             if (each.ranAfter(failure.last())
-                    || each.ranUntil(failure.last().plus(affected ? Liveness.STEADY : TAKEOVER))) {
+                    || each.ranUntil(failure.last().plus(affected ? InstanceHeartbeats.STEADY : TAKEOVER))) {
                 return true;
             }
         }
@@ -85,7 +85,7 @@ public record GroupErrors(
     public Optional<Instant> lastSeen(String instance) {
         return instances.stream()
                 .filter(each -> each.instance().equals(instance))
-                .map(Liveness::seen)
+                .map(InstanceHeartbeats::seen)
                 .max(Comparator.naturalOrder());
     }
 

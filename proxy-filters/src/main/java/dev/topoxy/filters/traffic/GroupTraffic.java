@@ -27,7 +27,7 @@ final class GroupTraffic {
 
     private final UsedTopics topics;
     private final FailureLog failures;
-    private final Map<String, Liveness> instances = new HashMap<>();
+    private final Map<String, InstanceHeartbeats> instances = new HashMap<>();
     private final Map<Operation, Throttling> throttling = new EnumMap<>(Operation.class);
 
     /** Has this object measured again. Never called under the monitor, which the measurement takes. */
@@ -128,7 +128,7 @@ final class GroupTraffic {
      * @param joining what the member says about itself, if it joins
      */
     Optional<Instant> alive(Failure.Source member, Client client, Optional<Profile> joining, Instant now) {
-        Liveness known;
+        InstanceHeartbeats known;
         synchronized (this) {
             known = instances.get(member.instance());
             if (known == null) {
@@ -140,14 +140,14 @@ final class GroupTraffic {
             instances.put(
                     member.instance(),
                     known == null
-                            ? new Liveness(member, client.id(), name, now, now, Optional.empty())
+                            ? new InstanceHeartbeats(member, client.id(), name, now, now, Optional.empty())
                             : known.seenAt(now, joining.isPresent()).named(name));
             // Anyone can fail to log in or to join in an application's name, but not keep its members from running.
             failures.change(
                     each -> each.operation().precedesMembership() && isSameClient(each, member), Failure::succeeded);
         }
         grownIf(known == null);
-        return Optional.ofNullable(known).map(Liveness::seen);
+        return Optional.ofNullable(known).map(InstanceHeartbeats::seen);
     }
 
     private static boolean isSameClient(Failure failure, Failure.Source member) {
@@ -158,13 +158,13 @@ final class GroupTraffic {
 
     /** Keeps the instance that has run steadily last, because it proves that older failures are over. */
     private void dropOldInstances(Instant now) {
-        List<Liveness> old = new ArrayList<>(instances.values());
+        List<InstanceHeartbeats> old = new ArrayList<>(instances.values());
         old.stream()
                 .filter(each -> each.steady().isPresent())
                 .max(Comparator.comparing(each -> each.steady().orElseThrow().to()))
                 .ifPresent(old::remove);
-        old.sort(Comparator.comparing(Liveness::seen));
-        for (Liveness each : old) {
+        old.sort(Comparator.comparing(InstanceHeartbeats::seen));
+        for (InstanceHeartbeats each : old) {
             if (instances.size() >= MAX_INSTANCES || each.seen().isBefore(now.minus(INSTANCE_EXPIRY))) {
                 instances.remove(each.instance());
             }

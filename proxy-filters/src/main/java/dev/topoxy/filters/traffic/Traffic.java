@@ -135,7 +135,7 @@ public final class Traffic implements Feature {
      */
     public void learnMembers(String groupId, GroupErrors elsewhere) {
         Instant recently = clock.instant().minus(RECENTLY);
-        for (Liveness instance : elsewhere.instances()) {
+        for (InstanceHeartbeats instance : elsewhere.instances()) {
             ClientName name = ClientName.of(instance.clientId());
             if (instance.seen().isAfter(recently)
                     && (name.isUnique() || !isLoopback(instance.source().address()))) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * Finds partition counts that do not fit together, under the classic protocol. The leader of the group checks them
  * itself and dies, so no error crosses the wire. What remains is a join without an assignment, and the counts.
  */
-final class PartitionDiagnosis {
+final class PartitionCountDiagnosis {
     static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
             + " Add partitions to the smaller one, or call `repartition()` before the join.";
 
@@ -25,7 +25,7 @@ final class PartitionDiagnosis {
     /** A leader that is alive asks the brokers more often than this, or gives up. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
 
-    private PartitionDiagnosis() {}
+    private PartitionCountDiagnosis() {}
 
     static List<Problem> of(Application application) {
         Instant since = application.errors().unassignedSince().orElse(null);

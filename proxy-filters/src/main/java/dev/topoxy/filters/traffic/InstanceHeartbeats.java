@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param seen its last heartbeat
  * @param steady its latest run of at least {@link #STEADY} without a join
  */
-public record Liveness(
+public record InstanceHeartbeats(
         Failure.Source source, String clientId, String name, Instant joined, Instant seen, Optional<Run> steady) {
 
     /** Longer than an application needs to shut down after an error. */
@@ -27,14 +27,14 @@ public record Liveness(
         return source.instance();
     }
 
-    Liveness seenAt(Instant now, boolean joining) {
+    InstanceHeartbeats seenAt(Instant now, boolean joining) {
         Instant start = joining || now.isBefore(joined) ? now : joined;
         boolean isSteady = !now.isBefore(start.plus(STEADY));
-        return new Liveness(source, clientId, name, start, now, isSteady ? Optional.of(new Run(start, now)) : steady);
+        return new InstanceHeartbeats(source, clientId, name, start, now, isSteady ? Optional.of(new Run(start, now)) : steady);
     }
 
-    Liveness named(String other) {
-        return new Liveness(source, clientId, other, joined, seen, steady);
+    InstanceHeartbeats named(String other) {
+        return new InstanceHeartbeats(source, clientId, other, joined, seen, steady);
     }
 
     /** Returns whether this instance was running steadily at the given time, or later. */
