@@ -12,7 +12,7 @@ const FILTERS = new Map([
   ['problems', {label: 'Problems', types: ['problem']}],
   ['errors', {label: 'Errors', types: ['error']}],
   ['members', {label: 'Members', types: ['joined', 'left', 'timed_out', 'rebalance']}],
-  ['versions', {label: 'Versions', types: ['version', 'deployment']}],
+  ['versions', {label: 'Versions', types: ['version', 'deployment', 'reset']}],
 ]);
 
 function Filters({events, current}) {

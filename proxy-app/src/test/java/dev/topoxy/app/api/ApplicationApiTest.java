@@ -89,7 +89,7 @@ class ApplicationApiTest {
     void the_list_shows_numbers_and_problems() throws Exception {
         metrics.lag(minutesAgo -> Math.max(0, 118_000 - 27_000 * minutesAgo));
         metrics.processes.replaceAll(each -> new StreamProcess(
-                each.processId(), each.reportedAt(), State.FAILED, OptionalLong.of(0), OptionalLong.of(2)));
+                each.processId(), each.reportedAt(), State.FAILED, OptionalLong.of(0), OptionalLong.of(2), Optional.empty()));
         model.diagnose();
         JsonNode list = json(APPLICATIONS);
         assertThat(list.at("/counts/critical").asInt()).isEqualTo(1);

@@ -11,6 +11,7 @@ import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A cluster with the application {@code shop}. An instance has failed, and a restore is stuck. */
@@ -23,10 +24,10 @@ final class TroubledShop {
         GroupRegistry registry = new GroupRegistry(share, System::nanoTime);
 
         ReportedMetrics metrics = new ReportedMetrics("shop");
-        metrics.processes.add(
-                new StreamProcess("failed", ReportedMetrics.NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(2)));
-        metrics.processes.add(
-                new StreamProcess("hurt", ReportedMetrics.NOW, State.RUNNING, OptionalLong.of(0), OptionalLong.of(1)));
+        metrics.processes.add(new StreamProcess(
+                "failed", ReportedMetrics.NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(2), Optional.empty()));
+        metrics.processes.add(new StreamProcess(
+                "hurt", ReportedMetrics.NOW, State.RUNNING, OptionalLong.of(0), OptionalLong.of(1), Optional.empty()));
         metrics.restore("0_1", 500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600));
         StubbedModel.Running model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -35,12 +36,26 @@ public enum Patience {
     FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
 
     // Errors.
+    ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
+    TRANSIENT(
+            Duration.ofSeconds(15),
+            "A missing topic or replica, a quota, mixed topologies and a restore are reported."),
+    OUTAGE(Duration.ofMinutes(1), "Any other error that clients keep retrying is a problem."),
+    STEADY_RUN(
+            InstanceHeartbeats.STEADY, "An error is over if an instance has joined after it, and has run this long."),
+    TAKEOVER(Duration.ofSeconds(90), "An error is over if an instance keeps running this long after it."),
 
     // Repetitions.
 
     // Reports of clients.
+    DROPS(Duration.ofMinutes(2), "Dropped records are a problem."),
+    POLL(Duration.ofMinutes(3), "A stream thread that does not poll is blocked."),
+    IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
 
     // Problems.
+    RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
+    STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
+
     AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),
     LOSS_SHOWN(
             Duration.ofSeconds(330),

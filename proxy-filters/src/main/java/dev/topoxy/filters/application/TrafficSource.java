@@ -58,7 +58,11 @@ public interface TrafficSource {
 
             @Override
             public void learnMembers(String groupId) {
-                errors.current(groupId).forEach(elsewhere -> traffic.learnMembers(groupId, elsewhere));
+                traffic.learn(
+                        groupId,
+                        GroupErrors.of(errors.current(groupId)),
+                        TopicUse.of(topics.current(groupId)),
+                        fleet.readsAllGroups());
             }
         };
     }

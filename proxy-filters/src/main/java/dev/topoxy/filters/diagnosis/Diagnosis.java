@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
 public final class Diagnosis {
 
-    /** Finds problems of some kinds. Has no state, and stops returning a problem within 15 seconds of the recovery. */
+    /** Finds problems of some kinds. Has no state, and stops returning a problem within 100 seconds of the recovery. */
     @FunctionalInterface
     interface Rule {
 
@@ -51,9 +51,10 @@ public final class Diagnosis {
             // All other rules conclude something from what has not happened.
             return ErrorDiagnosis.of(application);
         }
-        return Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
+        List<Problem> found = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
                 .flatMap(rule -> rule.find(application).stream())
                 .toList();
+        return ErrorDiagnosis.withOutages(application, found);
     }
 
     /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */

@@ -12,7 +12,7 @@ import static dev.topoxy.filters.diagnosis.Problem.Kind.THROTTLED;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.TOPIC_MISSING;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.TRANSACTION_LOOP;
 
-import java.time.Duration;
+import dev.topoxy.filters.application.Patience;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,15 +36,9 @@ public final class ErrorCatalog {
     }
 
     /**
-     * @param patience how long a lasting error is harmless
+     * @param patience how long the operation may fail without a success; not used for a repeated error
      */
-    public record Entry(Pattern pattern, Duration patience, Problem.Kind kind, String title, String advice) {}
-
-    /** Longer than a broker needs to hand over or to restart. */
-    private static final Duration RESTART = Duration.ofMinutes(1);
-
-    /** Longer than metadata needs to reach all brokers. */
-    private static final Duration PROPAGATION = Duration.ofSeconds(15);
+    public record Entry(Pattern pattern, Patience patience, Problem.Kind kind, String title, String advice) {}
 
     /** Part of the normal course of a group, a fetch session or a write. Other rules find loops and lost records. */
     private static final String NORMAL = """
@@ -151,7 +145,7 @@ public final class ErrorCatalog {
                         + " `message.timestamp.before.max.ms`.");
         lasting(
                 "CORRUPT_MESSAGE",
-                PROPAGATION,
+                Patience.TRANSIENT,
                 RECORD_REJECTED,
                 "A record in {partition} is corrupt",
                 "Look for the reason in the log of the partition's leader.");
@@ -175,7 +169,7 @@ public final class ErrorCatalog {
     private static void topics() {
         lasting(
                 "UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID",
-                PROPAGATION,
+                Patience.TRANSIENT,
                 TOPIC_MISSING,
                 "{Topic} does not exist",
                 "Create it or correct its name, and restart the application if it has stopped.");
@@ -201,7 +195,7 @@ public final class ErrorCatalog {
                 "Change `replication.factor` or the `topic.*` settings of the application to what the cluster allows.");
         lasting(
                 "THROTTLING_QUOTA_EXCEEDED",
-                RESTART,
+                Patience.OUTAGE,
                 THROTTLED,
                 "A quota delays the creation of {topic}",
                 "Raise the quota `controller_mutation_rate` of {user}.");
@@ -282,14 +276,14 @@ public final class ErrorCatalog {
                 "Look for the first exception in the application's log, and for {id} in the brokers' logs.");
         lasting(
                 "UNSTABLE_OFFSET_COMMIT",
-                RESTART,
+                Patience.OUTAGE,
                 OPEN_TRANSACTION,
                 "An open transaction holds the offset of {partition}",
                 "It ends after its producer's `transaction.timeout.ms`. Lower that, or abort it with"
                         + " kafka-transactions.sh.");
         lasting(
                 "OUT_OF_ORDER_SEQUENCE_NUMBER UNKNOWN_PRODUCER_ID",
-                RESTART,
+                Patience.OUTAGE,
                 RECORD_REJECTED,
                 "The leader of {partition} has lost track of the producer",
                 "Look for an unclean leader election or a very short retention, and restart the application.");
@@ -299,33 +293,33 @@ public final class ErrorCatalog {
         lasting(
                 "LEADER_NOT_AVAILABLE NOT_LEADER_OR_FOLLOWER BROKER_NOT_AVAILABLE LISTENER_NOT_FOUND"
                         + " FENCED_LEADER_EPOCH UNKNOWN_LEADER_EPOCH OFFSET_NOT_AVAILABLE INCONSISTENT_TOPIC_ID",
-                RESTART,
+                Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "No broker serves {partition}",
                 "Start the brokers that hold its replicas.");
         lasting(
                 "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND",
-                Duration.ofSeconds(20),
+                Patience.TRANSIENT,
                 BROKER_UNAVAILABLE,
                 "Too few replicas of {partition} are in sync",
                 "Start the missing brokers. The topic's replication factor must be at least its"
                         + " `min.insync.replicas`.");
         lasting(
                 "KAFKA_STORAGE_ERROR",
-                RESTART,
+                Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "The disk that holds {partition} has failed",
                 "Free or replace the disk of its leader.");
         lasting(
                 "COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS NOT_COORDINATOR CONCURRENT_TRANSACTIONS"
                         + " TRANSACTION_COORDINATOR_FENCED",
-                RESTART,
+                Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "No coordinator serves {id}",
                 "Check that __consumer_offsets and __transaction_state exist, and have leaders and enough replicas.");
         lasting(
                 "REQUEST_TIMED_OUT NETWORK_EXCEPTION NOT_CONTROLLER",
-                RESTART,
+                Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "The brokers cannot complete requests in time",
                 "Look for overloaded brokers, slow replicas and a missing controller.");
@@ -347,15 +341,15 @@ public final class ErrorCatalog {
     }
 
     private static void fatal(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.FATAL, Duration.ZERO, kind, title, advice));
+        add(errors, new Entry(Pattern.FATAL, Patience.ATTEMPT, kind, title, advice));
     }
 
-    private static void lasting(String errors, Duration patience, Problem.Kind kind, String title, String advice) {
+    private static void lasting(String errors, Patience patience, Problem.Kind kind, String title, String advice) {
         add(errors, new Entry(Pattern.LASTING, patience, kind, title, advice));
     }
 
     private static void repeated(String errors, Problem.Kind kind, String title, String advice) {
-        add(errors, new Entry(Pattern.REPEATED, Duration.ZERO, kind, title, advice));
+        add(errors, new Entry(Pattern.REPEATED, Patience.ATTEMPT, kind, title, advice));
     }
 
     private static void add(String errors, Entry entry) {

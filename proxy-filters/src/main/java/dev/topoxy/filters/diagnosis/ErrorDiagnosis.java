@@ -1,13 +1,14 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.traffic.ClientRole;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.GroupErrors;
-import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.Throttling;
-import dev.topoxy.filters.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,41 +19,44 @@ import java.util.stream.Stream;
 
 /** Finds the problems that brokers have told an application about. {@link ErrorCatalog} says what each error means. */
 final class ErrorDiagnosis {
-    /** A producer that gets a batch back as too large splits it, and has succeeded after this time. */
-    private static final Duration RETRY = Duration.ofSeconds(3);
-
-    private static final int REPETITIONS = 3;
 
     /** One cause often hits many topics. */
     private static final int MAX_PER_KIND = 3;
-
-    /** Time in which a restarted instance gets its tasks, after the session of its predecessor. */
-    private static final Duration WARM_UP = Duration.ofSeconds(90);
-
-    private static final Duration THROTTLED_FOR = Duration.ofSeconds(15);
 
     /** A quota matters if clients wait for at least one part in this many of the time. */
     private static final int THROTTLED_PART = 4;
 
     private final Application application;
     private final GroupErrors errors;
-    private final Instant now;
 
     private ErrorDiagnosis(Application application) {
         this.application = application;
         this.errors = application.errors();
-        this.now = application.time();
     }
 
     static List<Problem> of(Application application) {
         ErrorDiagnosis diagnosis = new ErrorDiagnosis(application);
         List<Problem> found = new ArrayList<>();
-        diagnosis.failures().forEach(problem -> addIfNew(found, problem));
-        if (found.isEmpty()) {
+        diagnosis.problems(ErrorState.HARMFUL).forEach(problem -> addIfNew(found, problem));
+        if (found.isEmpty()
+                && diagnosis.outages().findAny().isEmpty()
+                && application.observed().isComplete()) {
             found.addAll(PartitionCountDiagnosis.of(application));
         }
         diagnosis.throttling().forEach(problem -> addIfNew(found, problem));
         return found;
+    }
+
+    /**
+     * Returns the problems that rules have found, with the outages of brokers that explain them. Alone, such an outage is
+     * no problem while it may be the restart of a broker.
+     */
+    static List<Problem> withOutages(Application application, List<Problem> found) {
+        List<Problem> all = new ArrayList<>(found);
+        if (found.stream().map(Problem::kind).anyMatch(Problem.Kind::mayFollowFromOutage)) {
+            new ErrorDiagnosis(application).outages().forEach(problem -> addIfNew(all, problem));
+        }
+        return all;
     }
 
     private static void addIfNew(List<Problem> found, Problem problem) {
@@ -62,28 +66,15 @@ final class ErrorDiagnosis {
         }
     }
 
-    private Stream<Problem> failures() {
-        return errors.failures().stream()
-                .filter(failure -> !errors.hasOutlived(failure) || isUntried(failure))
-                .sorted(Comparator.comparing(Failure::first))
-                .flatMap(failure -> problemOf(failure).stream());
+    private Stream<Problem> outages() {
+        return problems(ErrorState.RETRIED).filter(problem -> problem.kind() == Problem.Kind.BROKER_UNAVAILABLE);
     }
 
-    /** Returns whether the application runs again after a failed write, but has not got that far yet. */
-    private boolean isUntried(Failure failure) {
-        Instant survived = failure.last().plus(InstanceHeartbeats.STEADY);
-        return failure.operation() == Operation.WRITE
-                && Stall.of(application)
-                        .filter(stuck -> stuck.since().isBefore(survived))
-                        .isPresent()
-                && application
-                        .topicUse()
-                        .lastUse(failure.topic(), TopicUse.Kind.WRITTEN)
-                        .filter(survived::isBefore)
-                        .isEmpty()
-                && errors.instances().stream()
-                        .noneMatch(each -> each.seen().isAfter(survived)
-                                && each.seen().isAfter(each.joined().plus(WARM_UP)));
+    private Stream<Problem> problems(ErrorState state) {
+        return errors.failures().stream()
+                .filter(failure -> ErrorState.of(application, failure) == state)
+                .sorted(Comparator.comparing(Failure::first))
+                .flatMap(failure -> problemOf(failure).stream());
     }
 
     private Optional<Problem> problemOf(Failure failure) {
@@ -91,60 +82,54 @@ final class ErrorDiagnosis {
             return StatusDiagnosis.of(application, failure);
         }
         String instance = application.nameOf(failure.source().instance());
-        return ErrorCatalog.find(failure.error())
-                .filter(entry -> !isExpected(failure, entry) && isProblem(failure, entry))
+        Optional<Problem> problem = ErrorCatalog.find(failure.error())
                 .map(entry -> new ErrorText(application.name(), failure).problem(entry.kind(), instance));
+        return failure.error().equals("UNRELEASED_INSTANCE_ID") && !isHeldByLivingMember(failure)
+                ? heldByCrashedMember(failure, instance)
+                : problem;
     }
 
-    private boolean isExpected(Failure failure, ErrorCatalog.Entry entry) {
-        ClientRole role = failure.source().role();
-        // Kafka Streams looks for its internal topics before they are created.
-        boolean looking = entry.kind() == Problem.Kind.TOPIC_MISSING
-                && (role == ClientRole.ADMIN
-                        || (role == ClientRole.CONSUMER && application.isInternal(failure.topic())));
-        // The broker rejects the join of a changed topology until Topoxy has handed over the group.
-        boolean deploying = failure.operation() == Operation.JOIN
-                && entry.kind() == Problem.Kind.REQUEST_REJECTED
-                && application.deployment().isPresent();
-        boolean groupIsGone = failure.error().equals("GROUP_ID_NOT_FOUND") && failure.operation() != Operation.JOIN;
-        // Without the purge, a repartition topic only grows.
-        return looking || deploying || groupIsGone || failure.operation() == Operation.PURGE;
+    /** The error does not name the member that has the instance id, so all must have sent a heartbeat since. */
+    private boolean isHeldByLivingMember(Failure failure) {
+        // The member that has it now may have joined after the first errors.
+        Instant rejected = errors.hasJoinedAfter(failure.first()) ? failure.last() : failure.first();
+        List<Member> members = application.membership().members();
+        return !members.isEmpty()
+                && members.stream().allMatch(member -> member.lastSeen().isAfter(rejected))
+                && !errors.hasJoinedAfter(failure.last())
+                && !hasTimedOutAfter(rejected);
     }
 
-    private boolean isProblem(Failure failure, ErrorCatalog.Entry entry) {
-        return switch (entry.pattern()) {
-            case LASTING ->
-                !failure.succeededSince()
-                        && failure.count() >= REPETITIONS
-                        && !failure.last().isBefore(failure.since().plus(entry.patience()));
-            case REPEATED -> failure.count() >= REPETITIONS;
-            case FATAL ->
-                failure.operation().precedesMembership()
-                        // The next heartbeat of a running member would have ended this failure.
-                        ? !failure.succeededSince() && hasPassed(InstanceHeartbeats.STEADY, failure.since())
-                        : hasStruck(failure);
-        };
+    private boolean hasTimedOutAfter(Instant time) {
+        return application.membership().rebalances().stream()
+                .anyMatch(each ->
+                        each.cause() == Rebalance.Cause.TIMED_OUT && each.time().isAfter(time));
     }
 
-    /** A success proves little: a producer sends its other batches while its application shuts down or restarts. */
-    private boolean hasStruck(Failure failure) {
-        boolean unresolved = !failure.succeededSince() && hasPassed(RETRY, failure.since());
-        boolean died = errors.lastSeen(failure.source().instance())
-                .filter(seen -> hasPassed(InstanceHeartbeats.STEADY, seen))
-                .isPresent();
-        boolean loops = failure.count() > 1 && errors.hasJoinedAfter(failure.first());
-        return unresolved || died || loops;
-    }
-
-    private boolean hasPassed(Duration duration, Instant since) {
-        return !now.isBefore(since.plus(duration));
+    private Optional<Problem> heldByCrashedMember(Failure failure, String instance) {
+        boolean hasCrashed = hasTimedOutAfter(failure.first())
+                || application.membership().members().stream()
+                        .anyMatch(member -> !application.stateOf(member).isAlive());
+        if (!hasCrashed || errors.hasJoinedAfter(failure.last())) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.of(
+                Problem.Kind.REQUEST_REJECTED,
+                failure.error(),
+                "A crashed instance still holds its group.instance.id",
+                "The consumer of " + instance + " got " + failure.error() + " "
+                        + HumanReadable.plural(failure.count(), "time")
+                        + ". It can join when the session of the crashed instance has ended. Find out why that one did not"
+                        + " close its consumer, or lower the group's `consumer.session.timeout.ms`.",
+                failure.first()));
     }
 
     private Stream<Problem> throttling() {
         return errors.throttling().stream()
-                .filter(period -> hasPassed(THROTTLED_FOR, period.since())
-                        && period.until().isAfter(period.since().plus(THROTTLED_FOR))
-                        && !hasPassed(Throttling.MAX_PAUSE, period.until())
+                .filter(period -> Patience.TRANSIENT.hasPassed(period.since(), application.time())
+                        && Patience.TRANSIENT.hasPassed(period.since(), period.until())
+                        && !Patience.TRANSIENT.isOverAfter(
+                                application.observed().since(period.until()))
                         && percentDelayed(period) * THROTTLED_PART >= 100)
                 .map(this::throttled);
     }

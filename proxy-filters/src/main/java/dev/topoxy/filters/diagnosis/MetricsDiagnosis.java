@@ -2,9 +2,9 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
@@ -32,19 +32,13 @@ final class MetricsDiagnosis {
     /** Part of the dropped records that counts as nearly all. */
     private static final double NEARLY_ALL = 0.8;
 
-    private static final Duration BLOCKED = Duration.ofMinutes(3);
-
     /** Maximum time since the last poll. Clients may report any number. */
     private static final double MAX_SECONDS = Duration.ofDays(1).toSeconds();
 
-    private static final Duration RESTORE_PAUSE = Duration.ofMinutes(1);
     private static final int FEW_DROPPED = 10;
     private static final double FEW_DROPPED_PART = 0.001;
     private static final Pattern JOIN_RESPONSES =
             Pattern.compile("-subscription-response(-\\d+)?-topic$", Pattern.CASE_INSENSITIVE);
-
-    /** Time for which a thread that was replaced is reported. Covers the interval of reports. */
-    private static final Duration REPLACEMENT_SHOWN = Duration.ofSeconds(20);
 
     private static final double BUSY = 0.8;
     private static final double HOT_PART = 0.5;
@@ -78,7 +72,8 @@ final class MetricsDiagnosis {
     private void findBlockedThreads() {
         List<ApplicationMetrics.StreamThread> blocked = metrics.threads().stream()
                 .filter(thread -> Member.thread(thread.clientId()).isPresent())
-                .filter(thread -> thread.secondsSincePoll().orElse(0) >= BLOCKED.toSeconds())
+                .filter(thread -> thread.secondsSincePoll().orElse(0)
+                        >= Patience.POLL.duration().toSeconds())
                 .toList();
         if (blocked.isEmpty()) {
             return;
@@ -117,7 +112,7 @@ final class MetricsDiagnosis {
             // Compared with the last report, because the time between reports may be longer than the pause.
             Instant reported = reports.getOrDefault(task.memberId(), application.time());
             Instant moved = task.restoreMovedAt().orElse(application.time());
-            (moved.isAfter(reported.minus(RESTORE_PAUSE)) ? moving : paused).add(task);
+            (Patience.BLOCKED.hasPassed(moved, reported) ? paused : moving).add(task);
         }
         // Up to Kafka Streams 4.3.1, restored tasks may report remaining records until all tasks of the thread are
         // restored.
@@ -241,7 +236,7 @@ final class MetricsDiagnosis {
                         "An instance has stopped after an error",
                         "All threads of " + instanceOf(process) + " have ended. Its log has the reason. Restart it.",
                         application.time()));
-            } else if (failed > 0 && (alive == 0 || hasJustJoined(instanceOf(process)))) {
+            } else if (failed > 0 && (hasJustFailed(process) || (alive == 0 && process.state() != State.STOPPING))) {
                 problems.add(Problem.of(
                         Kind.THREAD_DIED,
                         process.processId(),
@@ -249,17 +244,16 @@ final class MetricsDiagnosis {
                         HumanReadable.plural(alive, "thread") + " of " + instanceOf(process)
                                 + (alive == 1 ? " is" : " are")
                                 + " alive. Its log has the reason. Restart it, unless it replaces such threads.",
-                        application.time()));
+                        process.lastFailure().orElse(application.time())));
             }
         }
     }
 
-    /** A process counts its failed threads for as long as it runs. The join of a new one shows when that was. */
-    private boolean hasJustJoined(String instance) {
-        return application.membership().rebalances().stream()
-                .anyMatch(rebalance -> rebalance.cause() == Cause.JOINED
-                        && rebalance.instances().contains(instance)
-                        && rebalance.time().plus(REPLACEMENT_SHOWN).isAfter(application.time()));
+    /** A process counts its failed threads for as long as it runs. */
+    private boolean hasJustFailed(ApplicationMetrics.StreamProcess process) {
+        return process.lastFailure()
+                .filter(time -> !Patience.EVENT_SHOWN.hasPassed(time, application.time()))
+                .isPresent();
     }
 
     private String instanceOf(ApplicationMetrics.StreamProcess process) {

@@ -2,10 +2,10 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.traffic.TopicUse.Size;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -19,17 +19,12 @@ final class PartitionCountDiagnosis {
     static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
             + " Add partitions to the smaller one, or call `repartition()` before the join.";
 
-    /** The time for which a leader may compute an assignment without arousing suspicion. */
-    private static final Duration ASSIGNMENT = Duration.ofSeconds(8);
-
-    /** A leader that is alive asks the brokers more often than this, or gives up. */
-    private static final Duration SILENCE = Duration.ofSeconds(20);
-
     private PartitionCountDiagnosis() {}
 
     static List<Problem> of(Application application) {
         Instant since = application.errors().unassignedSince().orElse(null);
-        if (since == null || application.time().isBefore(since.plus(ASSIGNMENT))) {
+        if (since == null
+                || !Patience.ATTEMPT.isOverAfter(application.observed().since(since))) {
             return List.of();
         }
         TopicUse use = application.topicUse();
@@ -96,7 +91,7 @@ final class PartitionCountDiagnosis {
     private static boolean hasDied(Application application, Instant since) {
         Instant lastAsked = application.topicUse().adminSeen().orElse(since);
         return application.errors().hasJoinedAfter(since.plusSeconds(1))
-                || !application.time().isBefore(lastAsked.plus(ASSIGNMENT));
+                || Patience.ATTEMPT.isOverAfter(application.observed().since(lastAsked));
     }
 
     /** The leader checks joined topics before it describes any changelog. Which of the inputs are joined is unknown. */
@@ -111,7 +106,7 @@ final class PartitionCountDiagnosis {
                 || !neverWorked
                 || application.membership().isPlainConsumer()
                 || inputs.stream().map(Size::partitions).distinct().count() < 2
-                || application.time().isBefore(since.plus(SILENCE))) {
+                || !Patience.HEARTBEAT.isOverAfter(application.observed().since(since))) {
             return Optional.empty();
         }
         List<String> counts = inputs.stream()
@@ -133,11 +128,9 @@ final class PartitionCountDiagnosis {
                         topic,
                         (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        "The number of partitions of its input has changed, so keys have moved to other tasks than"
-                                + " their"
-                                + " state."
-                                + " Stop"
-                                + " " + application.name() + ", reset it with kafka-streams-application-reset.sh,"
+                        "The number of partitions of its input has changed, so keys have moved to other tasks"
+                                + " than their state. Stop " + application.name()
+                                + ", reset it with kafka-streams-application-reset.sh,"
                                 + " and delete its local state. The reset deletes all of its state.",
                         since)
                 .inTopic(topic);

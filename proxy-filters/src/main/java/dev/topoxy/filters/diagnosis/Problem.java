@@ -1,5 +1,6 @@
 package dev.topoxy.filters.diagnosis;
 
+import dev.topoxy.filters.application.Patience;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param subject distinguishes problems of the same kind, and stays the same while a problem lasts
  * @param title one clause that names the problem
  * @param text sentences with numbers, effect and advice
- * @param since time when the problem began
+ * @param since time when the problem began, or when Topoxy last showed the application without it
  * @param command shell command that shows or fixes the problem
  * @param affects other applications that get their records later because of this problem
  * @param mentions names in the texts that may belong to other applications
@@ -67,7 +68,7 @@ public record Problem(
         /** The cluster cannot serve a partition or group: it lacks a leader, replicas, a disk or a coordinator. */
         BROKER_UNAVAILABLE(Role.CAUSE, Severity.CRITICAL),
         /** Members also disagree for a moment after a pattern has matched a new topic. */
-        MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, Duration.ofSeconds(15)),
+        MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, Patience.TRANSIENT),
         TRANSACTION_TIMEOUT(Role.CAUSE, Severity.CRITICAL),
         /** Threads exceed {@code max.poll.interval.ms} again and again. */
         SLOW_PROCESSING(Role.CAUSE, Severity.CRITICAL),
@@ -87,7 +88,7 @@ public record Problem(
         // The application is slow.
         THROTTLED(Role.CAUSE, Severity.WARNING),
         RESTORE_STUCK(Role.CAUSE, Severity.WARNING),
-        HOT_PARTITION(Role.CAUSE, Severity.WARNING, Duration.ofMinutes(5)),
+        HOT_PARTITION(Role.CAUSE, Severity.WARNING, Patience.IMBALANCE),
         NO_PROGRESS(Role.SYMPTOM, Severity.CRITICAL),
         FALLING_BEHIND(Role.SYMPTOM, Severity.CRITICAL),
 
@@ -98,9 +99,9 @@ public record Problem(
         /** A new version has left state behind. */
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
         MEMBER_REMOVED(Role.SYMPTOM, Severity.WARNING),
-        RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING, Duration.ofMinutes(2)),
-        UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, Duration.ofMinutes(10)),
-        RESTORING(Role.INDEPENDENT, Severity.RESTORING, Duration.ofSeconds(15)),
+        RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING, Patience.DROPS),
+        UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, Patience.IMBALANCE),
+        RESTORING(Role.INDEPENDENT, Severity.RESTORING, Patience.TRANSIENT),
         DEPLOYMENT_WAITING(Role.INDEPENDENT, Severity.INFO);
 
         private final Role role;
@@ -108,13 +109,15 @@ public record Problem(
         private final Duration reportAfter;
 
         Kind(Role role, Severity severity) {
-            this(role, severity, Duration.ZERO);
-        }
-
-        Kind(Role role, Severity severity, Duration reportAfter) {
             this.role = role;
             this.severity = severity;
-            this.reportAfter = reportAfter;
+            this.reportAfter = Duration.ZERO;
+        }
+
+        Kind(Role role, Severity severity, Patience patience) {
+            this.role = role;
+            this.severity = severity;
+            this.reportAfter = patience.duration();
         }
 
         public Severity severity() {
@@ -129,6 +132,26 @@ public record Problem(
         /** Returns whether such a problem is an effect of the leading problem of its application. */
         public boolean isEffectOf(Kind leading) {
             return role == Role.SYMPTOM && leading.role != Role.INDEPENDENT && leading.compareTo(this) < 0;
+        }
+
+        /** Returns whether such a problem names why its application stops or slows down. */
+        boolean isCause() {
+            return role == Role.CAUSE;
+        }
+
+        /** Returns whether brokers that are down can cause such a problem. */
+        boolean mayFollowFromOutage() {
+            return role != Role.INDEPENDENT && compareTo(BROKER_UNAVAILABLE) > 0;
+        }
+
+        /** Returns whether such a problem happens at one moment. It is reported once, and has no recovery. */
+        boolean isEvent() {
+            return this == RECORDS_LOST || this == THREAD_DIED;
+        }
+
+        /** Returns whether the harm of such an event remains, even if the application goes on. */
+        boolean leavesHarm() {
+            return isEvent() && role == Role.INDEPENDENT;
         }
 
         boolean isLoop() {
@@ -163,7 +186,24 @@ public record Problem(
     }
 
     public static Problem of(Kind kind, String subject, String title, String text, Instant since) {
-        return new Problem(kind, subject, title, text, since, Location.UNKNOWN, Optional.empty(), List.of(), List.of());
+        return new Builder(kind)
+                .subject(subject)
+                .title(title)
+                .text(text)
+                .since(since)
+                .build();
+    }
+
+    private Builder toBuilder() {
+        return new Builder(kind)
+                .subject(subject)
+                .title(title)
+                .text(text)
+                .since(since)
+                .location(location)
+                .command(command)
+                .affects(affects)
+                .mentions(mentions);
     }
 
     public Optional<String> topic() {
@@ -207,20 +247,20 @@ public record Problem(
     }
 
     private Problem at(Location place) {
-        return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
+        return toBuilder().location(place).build();
     }
 
     /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
     public Problem withCommand(ShellCommand form, Object... values) {
-        return new Problem(kind, subject, title, text, since, location, form.with(values), affects, mentions);
+        return toBuilder().command(form.with(values)).build();
     }
 
     Problem startingAt(Instant start) {
-        return new Problem(kind, subject, title, text, start, location, command, affects, mentions);
+        return toBuilder().since(start).build();
     }
 
     Problem affecting(List<String> applications) {
-        return new Problem(kind, subject, title, text, since, location, command, applications, mentions);
+        return toBuilder().affects(applications).build();
     }
 
     /**
@@ -232,7 +272,7 @@ public record Problem(
     public Problem mentioning(String name, Optional<String> owner) {
         List<Mention> more = Stream.concat(mentions.stream(), Stream.of(new Mention(name, owner)))
                 .toList();
-        return new Problem(kind, subject, title, text, since, location, command, affects, more);
+        return toBuilder().mentions(more).build();
     }
 
     /** Returns this problem for a reader who may only see some applications. */
@@ -240,19 +280,77 @@ public record Problem(
         List<Mention> hidden = mentions.stream()
                 .filter(mention -> mention.owner().filter(visible).isEmpty())
                 .toList();
-        return new Problem(
-                kind,
-                Mention.hide(hidden, subject),
-                Mention.hide(hidden, title),
-                Mention.hide(hidden, text),
-                since,
-                location,
-                command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),
-                affects.stream().filter(visible).toList(),
-                List.of());
+        return toBuilder()
+                .subject(Mention.hide(hidden, subject))
+                .title(Mention.hide(hidden, title))
+                .text(Mention.hide(hidden, text))
+                .command(command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))))
+                .affects(affects.stream().filter(visible).toList())
+                .mentions(List.of())
+                .build();
     }
 
     boolean isSameAs(Problem other) {
         return kind == other.kind && subject.equals(other.subject);
+    }
+
+    private static final class Builder {
+        private final Kind kind;
+        private String subject = "";
+        private String title = "";
+        private String text = "";
+        private Instant since = Instant.EPOCH;
+        private Location location = Location.UNKNOWN;
+        private Optional<String> command = Optional.empty();
+        private List<String> affects = List.of();
+        private List<Mention> mentions = List.of();
+
+        Builder(Kind kind) {
+            this.kind = kind;
+        }
+
+        Builder subject(String subject) {
+            this.subject = subject;
+            return this;
+        }
+
+        Builder title(String title) {
+            this.title = title;
+            return this;
+        }
+
+        Builder text(String text) {
+            this.text = text;
+            return this;
+        }
+
+        Builder since(Instant since) {
+            this.since = since;
+            return this;
+        }
+
+        Builder location(Location location) {
+            this.location = location;
+            return this;
+        }
+
+        Builder command(Optional<String> command) {
+            this.command = command;
+            return this;
+        }
+
+        Builder affects(List<String> affects) {
+            this.affects = affects;
+            return this;
+        }
+
+        Builder mentions(List<Mention> mentions) {
+            this.mentions = mentions;
+            return this;
+        }
+
+        Problem build() {
+            return new Problem(kind, subject, title, text, since, location, command, affects, mentions);
+        }
     }
 }

@@ -15,19 +15,16 @@ import java.util.stream.Stream;
 /**
  * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
  *
- * @param losses losses of records that have ended in the last minutes
+ * @param pastEvents events that were reported in the last minutes, and are over
  * @param time time of the last diagnosis
  */
-record ProblemHistory(List<Entry> entries, List<Entry> losses, Instant time) {
+record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time) {
 
     static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Instant.EPOCH);
 
-    /** Time for which a problem must be gone before it is no longer reported, so that it does not flap. */
-    private static final Duration GRACE = Duration.ofSeconds(10);
-
     ProblemHistory {
         entries = List.copyOf(entries);
-        losses = List.copyOf(losses);
+        pastEvents = List.copyOf(pastEvents);
     }
 
     /**
@@ -42,50 +39,70 @@ record ProblemHistory(List<Entry> entries, List<Entry> losses, Instant time) {
             return !last.isBefore(first.plus(problem.kind().reportAfter()));
         }
 
+        /** A problem that is reported keeps its start. */
         private Entry again(Problem found, Instant now) {
-            Instant since = found.since().isBefore(problem.since()) ? found.since() : problem.since();
+            Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
             // After the clock was set back, the problem has lasted as long as before.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
             return new Entry(found.startingAt(since), start, now);
         }
+
+        private Entry notBefore(Instant earliest) {
+            return problem.since().isBefore(earliest) ? new Entry(problem.startingAt(earliest), first, last) : this;
+        }
+
+        private boolean isGoneFor(Patience patience, Instant now) {
+            return patience.isOverAfter(Duration.between(last, now).abs());
+        }
     }
 
-    /** Returns the history after another diagnosis. */
-    ProblemHistory after(List<Problem> found, Instant now) {
+    /**
+     * Returns the history after another diagnosis.
+     *
+     * @param earliest the earliest start of a problem that has not been reported yet
+     */
+    ProblemHistory after(List<Problem> found, Instant earliest, Instant now) {
         List<Entry> next = new ArrayList<>();
-        List<Entry> ended = new ArrayList<>(losses);
         for (Problem problem : found) {
-            // A loss does not start again just because the application stops or falls behind afterwards.
-            if (losses.stream()
-                    .noneMatch(loss ->
-                            loss.problem.isSameAs(problem) && !problem.since().isAfter(loss.last))) {
-                next.add(find(problem).map(entry -> entry.again(problem, now)).orElse(new Entry(problem, now, now)));
+            Optional<Entry> known = find(problem);
+            Entry entry = known.map(each -> each.again(problem, now)).orElse(new Entry(problem, now, now));
+            if (!isPastEvent(problem)) {
+                next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest));
             }
         }
+        List<Entry> past = new ArrayList<>(pastEvents);
         for (Entry entry : entries) {
             boolean gone = found.stream().noneMatch(entry.problem::isSameAs);
-            if (gone
-                    && entry.hasLasted()
-                    && Duration.between(entry.last, now).abs().compareTo(GRACE) < 0) {
+            if (gone && entry.hasLasted() && !entry.isGoneFor(Patience.RECOVERY, now)) {
                 next.add(entry);
-            } else if (gone && entry.problem.kind() == Kind.RECORDS_LOST) {
-                ended.add(entry);
+            } else if (gone && entry.problem.kind().isEvent()) {
+                past.add(entry);
             }
         }
-        ended.removeIf(loss -> Duration.between(loss.last, now).abs().compareTo(Patience.LOSS_SHOWN.duration()) > 0);
-        return new ProblemHistory(next, ended, now);
+        past.removeIf(event -> event.isGoneFor(Patience.LOSS_SHOWN, now));
+        return new ProblemHistory(next, past, now);
+    }
+
+    /** A rule may find an event again, for example when the application falls behind after a loss. */
+    private boolean isPastEvent(Problem problem) {
+        return pastEvents.stream()
+                .anyMatch(past ->
+                        past.problem.isSameAs(problem) && !problem.since().isAfter(past.last));
     }
 
     boolean isEmpty() {
-        return entries.isEmpty() && losses.isEmpty();
+        return entries.isEmpty() && pastEvents.isEmpty();
     }
 
-    /** Returns the kinds of the reported problems, and of a recent loss. That may be over between two scrapes. */
+    /** Returns the kinds of the reported problems, and of recent harm, which may be over between two scrapes. */
     List<Kind> exported() {
         List<Kind> kinds = reported().stream().map(Problem::kind).collect(Collectors.toCollection(ArrayList::new));
-        if (!losses.isEmpty() && !kinds.contains(Kind.RECORDS_LOST)) {
-            kinds.add(Kind.RECORDS_LOST);
-            Collections.sort(kinds);
+        for (Entry event : pastEvents) {
+            Kind kind = event.problem.kind();
+            if (kind.leavesHarm() && !kinds.contains(kind)) {
+                kinds.add(kind);
+                Collections.sort(kinds);
+            }
         }
         return kinds;
     }
@@ -112,12 +129,21 @@ record ProblemHistory(List<Entry> entries, List<Entry> losses, Instant time) {
         return problems.stream().filter(problem -> in.stream().noneMatch(problem::isSameAs));
     }
 
-    /** Returns the problems to report, the leading one first. */
+    /** Returns the problems to report, the leading one first. One that is no longer found yields to a present cause. */
     List<Problem> reported() {
-        return entries.stream()
-                .filter(Entry::hasLasted)
+        List<Entry> shown = entries.stream().filter(Entry::hasLasted).toList();
+        boolean hasCause = shown.stream()
+                .anyMatch(entry -> isPresent(entry) && entry.problem.kind().isCause());
+        return shown.stream()
+                .sorted(Comparator.comparing((Entry entry) -> hasCause && !isPresent(entry))
+                        .thenComparing(
+                                Entry::problem,
+                                Comparator.comparing(Problem::kind).thenComparing(Problem::since)))
                 .map(Entry::problem)
-                .sorted(Comparator.comparing(Problem::kind).thenComparing(Problem::since))
                 .toList();
+    }
+
+    private boolean isPresent(Entry entry) {
+        return entry.last.equals(time);
     }
 }

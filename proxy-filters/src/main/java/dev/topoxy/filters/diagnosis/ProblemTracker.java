@@ -6,6 +6,8 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +25,16 @@ public final class ProblemTracker {
     private static final Duration EXPIRY = Duration.ofHours(1);
 
     private final BoundedMap<String, ProblemHistory> histories;
-    private final DropRhythm drops;
+
+    /** When each application was last shown as healthy or with problems, and not as unknown. */
+    private final BoundedMap<String, Instant> lastVerdicts;
+
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
     private volatile Set<String> working = Set.of();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = new BoundedMap<>(share, EXPIRY, nanoTime);
-        drops = new DropRhythm(share, nanoTime);
+        lastVerdicts = new BoundedMap<>(share, EXPIRY, nanoTime);
         subscribe(new ProblemLog(cluster));
     }
 
@@ -49,10 +54,10 @@ public final class ProblemTracker {
                         && found.stream().noneMatch(other -> other.kind() == problem.kind()));
         ProblemHistory after = before.after(
                 Stream.concat(found.stream(), kept)
-                        .filter(problem -> problem.kind() != Kind.RECORDS_DROPPED || !drops.haveEnded(application))
-                        // A loss is no illusion of the pause, and may be over before the others are reported again.
+
+                        // An event is no illusion of the pause, and may be over before the others are reported again.
                         .filter(problem -> !catchingUp
-                                || problem.kind() == Kind.RECORDS_LOST
+                                || problem.kind().isEvent()
                                 || before.find(problem).isPresent())
                         .map(problem -> problem.kind().delaysOthers()
                                 ? problem.affecting(before.find(problem)
@@ -60,13 +65,25 @@ public final class ProblemTracker {
                                         .orElseGet(() -> lineage.affectedBy(name)))
                                 : problem)
                         .toList(),
+                earliestStart(application),
                 application.time());
+        if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
+            lastVerdicts.tryPut(name, application.time());
+        }
         if (after.isEmpty()) {
             histories.remove(name);
         } else {
             histories.put(name, after);
         }
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
+    }
+
+    /** Returns the time of the diagnosis after the last verdict. An earlier start would contradict that verdict. */
+    private Instant earliestStart(Application application) {
+        Instant verdict = lastVerdicts.get(application.name());
+        return verdict == null
+                ? Instant.EPOCH
+                : Collections.min(List.of(verdict.plus(Application.INTERVAL), application.time()));
     }
 
     private ProblemHistory history(String application) {

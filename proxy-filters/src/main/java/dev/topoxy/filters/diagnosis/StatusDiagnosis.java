@@ -2,11 +2,11 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.TopicUse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,11 +17,6 @@ import java.util.regex.Pattern;
  * a status differently than expected, its text is quoted.
  */
 final class StatusDiagnosis {
-    /** More than one heartbeat, in which a topic that is created with the application reaches the coordinator. */
-    private static final Duration SOURCE_PATIENCE = Duration.ofSeconds(8);
-
-    private static final Duration FAILED_CREATION_PATIENCE = Duration.ofSeconds(14);
-    private static final Duration CREATION_PATIENCE = Duration.ofMinutes(1);
 
     private static final Pattern MISSING =
             Pattern.compile("Source topics (.+?)(?: and \\d+ additional topics)? are missing");
@@ -66,7 +61,7 @@ final class StatusDiagnosis {
     private Optional<Problem> missingSource() {
         // The classic protocol has no text, and its members stop at once.
         boolean classic = status.message().isEmpty();
-        if (!classic && application.time().isBefore(status.since().plus(SOURCE_PATIENCE))) {
+        if (!classic && !Patience.ATTEMPT.isOverAfter(application.observed().since(status.since()))) {
             return Optional.empty();
         }
         Matcher named = MISSING.matcher(status.message());
@@ -90,7 +85,7 @@ final class StatusDiagnosis {
                 .filter(failure -> failure.error().equals("UNKNOWN_TOPIC_OR_PARTITION")
                         && failure.source().role() == ClientRole.CONSUMER
                         && !failure.succeededSince()
-                        && !application.errors().hasOutlived(failure))
+                        && ErrorState.of(application, failure) != ErrorState.OVER)
                 .map(Failure::topic)
                 .toList();
         TopicUse use = application.topicUse();
@@ -135,7 +130,7 @@ final class StatusDiagnosis {
         }
         // Every first start has this status for a moment.
         boolean failed = status.message().contains("Creation failed");
-        if (status.last().isBefore(status.since().plus(failed ? FAILED_CREATION_PATIENCE : CREATION_PATIENCE))) {
+        if (!(failed ? Patience.TRANSIENT : Patience.OUTAGE).hasPassed(status.since(), status.last())) {
             return Optional.empty();
         }
         return Optional.of(problem(

@@ -2,6 +2,7 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.ClassicLayout.Subscription;
 import dev.topoxy.filters.topology.InternalTopics;
@@ -11,7 +12,6 @@ import dev.topoxy.filters.topology.diff.NameChanges.Renaming;
 import dev.topoxy.filters.topology.diff.PartialComparison;
 import dev.topoxy.filters.topology.diff.ResourceChanges;
 import dev.topoxy.filters.version.TopologyState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 
 /** Finds what a changed topology does to a classic application, whose deployments nobody reviews. */
 final class TopologyDiagnosis {
-
-    /** Topoxy cannot tell whether a loss was intended, so it is reported until the next working day. */
-    private static final Duration REPORT_LOSS_FOR = Duration.ofDays(1);
 
     private static final String NAME_OPERATORS =
             " Names that you set with `Materialized.as`, `Grouped.as` or `StoreJoined` never shift.";
@@ -76,7 +73,7 @@ final class TopologyDiagnosis {
         Optional<PartialTopology> running = state.topology().filter(PartialTopology::classic);
         if (running.isEmpty()
                 || state.replaced().isEmpty()
-                || now.isAfter(state.since().plus(REPORT_LOSS_FOR))) {
+                || Patience.STATE_LOSS_SHOWN.hasPassed(state.since(), now)) {
             return Optional.empty();
         }
         ResourceChanges changes = PartialComparison.between(

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -253,9 +253,14 @@ public final class Fleet {
         return groups.membership(groupId).isPresent() || sections.hasGroup(groupId);
     }
 
+    /** Returns whether this proxy always reads the summaries of all groups, as a gateway does and a sidecar does not. */
+    public boolean readsAllGroups() {
+        return coverage.map(Coverage::alwaysWantsAll).orElse(true);
+    }
+
     /** Returns whether this proxy keeps track of a group even if nobody looks at it. A sidecar only does for its own. */
     public boolean follows(String groupId) {
-        return coverage.map(Coverage::alwaysWantsAll).orElse(true) || hasClientsHere(groupId);
+        return readsAllGroups() || hasClientsHere(groupId);
     }
 
     Sections sections() {

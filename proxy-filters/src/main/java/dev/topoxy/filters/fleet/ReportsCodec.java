@@ -33,7 +33,13 @@ final class ReportsCodec {
         return new Reports(
                 in.readMap(() -> readMember(in, proxy, now)),
                 in.readMap(() -> new ProcessMetrics(
-                        proxy, readTime(in, now), State.valueOf(in.readText()), readCount(in), readCount(in), 0)));
+                        proxy,
+                        readTime(in, now),
+                        State.valueOf(in.readText()),
+                        readCount(in),
+                        readCount(in),
+                        0,
+                        OptionalLong.empty())));
     }
 
     private static void write(MemberMetrics member, long now, MessageOutput out) throws IOException {

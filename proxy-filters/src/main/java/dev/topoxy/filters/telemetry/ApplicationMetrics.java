@@ -135,7 +135,13 @@ public record ApplicationMetrics(
      *
      * @param processId process id, as in heartbeats
      * @param failedThreads stream threads that ended with an error
+     * @param lastFailure time of the last report in which that number had grown, if this proxy has seen it grow
      */
     public record StreamProcess(
-            String processId, Instant reportedAt, State state, OptionalLong aliveThreads, OptionalLong failedThreads) {}
+            String processId,
+            Instant reportedAt,
+            State state,
+            OptionalLong aliveThreads,
+            OptionalLong failedThreads,
+            Optional<Instant> lastFailure) {}
 }

@@ -55,7 +55,8 @@ final class ApplicationMetricsBuilder {
                         time.apply(process.reportedNanos()),
                         process.state(),
                         process.aliveThreads(),
-                        process.failedThreads())));
+                        process.failedThreads(),
+                        process.failedNanos().stream().mapToObj(time).findFirst())));
         return new ApplicationMetrics(
                 builder.threads,
                 List.copyOf(builder.flows.values()),

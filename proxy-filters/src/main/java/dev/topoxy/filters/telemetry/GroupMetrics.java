@@ -5,7 +5,9 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Total;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -151,7 +153,9 @@ final class GroupMetrics {
                 .filter(report -> !isRecent(report.reportedNanos()))
                 .forEach(report -> expectReportsEvery(clock.nanoTime() - report.reportedNanos()));
         members.removeIf(report -> report.isFrom(proxy) && isRecent(report.reportedNanos()));
-        return members.tryMerge(reports.members()) && processes.tryMerge(reports.processes());
+        Map<String, ProcessMetrics> continued = new LinkedHashMap<>(reports.processes());
+        continued.replaceAll((id, process) -> process.after(processes.get(id)));
+        return members.tryMerge(reports.members()) && processes.tryMerge(continued);
     }
 
     private void expectReportsEvery(long periodNanos) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param failedThreads threads that have failed while a proxy knew the process
  * @param failedBefore difference between this number and that of the client, which counts since its start; negative
  *     if the process has restarted with the same id
+ * @param failedNanos time of the last report in which the number of failed threads had grown
  */
 public record ProcessMetrics(
         Uuid proxy,
@@ -19,7 +20,8 @@ public record ProcessMetrics(
         State state,
         OptionalLong aliveThreads,
         OptionalLong failedThreads,
-        long failedBefore)
+        long failedBefore,
+        OptionalLong failedNanos)
         implements Report {
 
     /**
@@ -37,12 +39,30 @@ public record ProcessMetrics(
         OptionalLong failed = number(report, ClientMetric.FAILED_THREADS);
         long failedBefore = failedBefore(known, state, failed.orElse(0), isNew);
         return Optional.of(new ProcessMetrics(
-                HERE,
-                now,
+                        HERE,
+                        now,
+                        state,
+                        number(report, ClientMetric.ALIVE_THREADS),
+                        failed.isPresent() ? OptionalLong.of(failed.getAsLong() - failedBefore) : failed,
+                        failedBefore,
+                        failed.orElse(0) > failedBefore ? OptionalLong.of(now) : OptionalLong.empty())
+                .after(known));
+    }
+
+    /** Returns this report with the time of the last failure, which the previous report of the process shows. */
+    ProcessMetrics after(@Nullable ProcessMetrics previous) {
+        if (previous == null) {
+            return this;
+        }
+        boolean hasGrown = failedThreads.orElse(0) > previous.failedThreads.orElse(0);
+        return new ProcessMetrics(
+                proxy,
+                reportedNanos,
                 state,
-                number(report, ClientMetric.ALIVE_THREADS),
-                failed.isPresent() ? OptionalLong.of(failed.getAsLong() - failedBefore) : failed,
-                failedBefore));
+                aliveThreads,
+                failedThreads,
+                failedBefore,
+                hasGrown ? OptionalLong.of(reportedNanos) : previous.failedNanos);
     }
 
     /** Returns the number of failed threads as the client counts them. */

@@ -54,6 +54,8 @@ public record TimelineEvent(
         VERSION,
         /** A new version has waited, or was rejected. */
         DEPLOYMENT,
+        /** A tool has set the committed offsets. Releases that lack this type skip such an event. */
+        RESET,
         PROBLEM;
 
         /** Returns whether such an event has a start and an end. */
@@ -145,6 +147,13 @@ public record TimelineEvent(
 
     TimelineEvent repeatedBy(TimelineEvent next) {
         return and(next, count + next.count);
+    }
+
+    /** Returns this event without the part of a problem that lies before a time. */
+    TimelineEvent notBefore(Instant start) {
+        return type.lasts() && time.isBefore(start)
+                ? new TimelineEvent(type, kind, subject, start, last, end, count, instances, account)
+                : this;
     }
 
     TimelineEvent endedAt(Instant now) {

@@ -2,7 +2,7 @@ package dev.topoxy.filters.timeline;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
-import dev.topoxy.filters.diagnosis.ErrorCatalog;
+import dev.topoxy.filters.diagnosis.ErrorState;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
@@ -24,28 +24,38 @@ import java.util.stream.Stream;
 /** Finds the events in a snapshot of an application. All proxies that share their summaries find the same ones. */
 final class TimelineEvents {
 
-    /** Each start and each move of a leader causes errors that clients get over within this time. */
-    private static final Duration BRIEF = Duration.ofSeconds(10);
-
     private TimelineEvents() {}
 
-    /** Returns the recent rebalances and errors. */
+    /** Returns the recent resets, rebalances and errors. */
     static List<TimelineEvent> of(Application application) {
         return Stream.of(
+                        application.offsets().lastReset().stream().map(TimelineEvents::reset),
                         application.membership().rebalances().stream().map(rebalance -> of(application, rebalance)),
                         application.errors().failures().stream()
-                                .filter(TimelineEvents::matters)
+                                .filter(failure -> matters(application, failure))
                                 .map(failure -> of(application, failure)),
                         application.errors().transactions().aborts().stream().map(abort -> of(application, abort)))
                 .flatMap(events -> events)
                 .toList();
     }
 
-    private static boolean matters(Failure failure) {
-        return !failure.last().isBefore(failure.since().plus(BRIEF))
-                || ErrorCatalog.find(failure.error())
-                        .filter(entry -> entry.pattern() != ErrorCatalog.Pattern.LASTING)
-                        .isPresent();
+    /** An error that clients have overcome is no event. One that was recorded stays in the timeline. */
+    private static boolean matters(Application application, Failure failure) {
+        ErrorState state = ErrorState.of(application, failure);
+        return state == ErrorState.RETRIED || state == ErrorState.HARMFUL;
+    }
+
+    private static TimelineEvent reset(Instant time) {
+        return once(
+                Category.RESET,
+                "",
+                "",
+                time,
+                List.of(),
+                Account.of(
+                        Severity.INFO,
+                        "The offsets were reset.",
+                        "A tool has set them, so records are processed again or skipped."));
     }
 
     /** Leaves out the broker's message and the ids in the request, which may name other applications. */

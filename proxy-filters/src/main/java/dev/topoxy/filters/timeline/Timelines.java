@@ -31,24 +31,32 @@ final class Timelines {
     /**
      * What is kept of an application.
      *
+     * @param watchedSince time of the first snapshot; only the store knows which problems were shown before
      * @param readUntil events up to this time have been taken from snapshots
      * @param unsaved whether the timeline has news for the store
      */
-    record Entry(Timeline timeline, DayOfLag lag, Instant readUntil, boolean unsaved, TimelineArchive.State archived) {
+    record Entry(
+            Timeline timeline,
+            DayOfLag lag,
+            Optional<Instant> watchedSince,
+            Instant readUntil,
+            boolean unsaved,
+            TimelineArchive.State archived) {
 
-        static final Entry NEW =
-                new Entry(Timeline.EMPTY, DayOfLag.UNKNOWN, Instant.EPOCH, false, TimelineArchive.State.UNREAD);
+        static final Entry NEW = new Entry(
+                Timeline.EMPTY, DayOfLag.UNKNOWN, Optional.empty(), Instant.EPOCH, false, TimelineArchive.State.UNREAD);
 
         private Entry with(Timeline next) {
-            return new Entry(next, lag, readUntil, unsaved || timeline.lacks(next), archived);
+            return new Entry(next, lag, watchedSince, readUntil, unsaved || timeline.lacks(next), archived);
         }
 
         Entry with(boolean isUnsaved, TimelineArchive.State state) {
-            return new Entry(timeline, lag, readUntil, isUnsaved, state);
+            return new Entry(timeline, lag, watchedSince, readUntil, isUnsaved, state);
         }
 
         Entry with(Timeline more, DayOfLag moreLag, Instant now) {
-            return new Entry(timeline.with(more).at(now), lag.with(moreLag, now), readUntil, unsaved, archived);
+            return new Entry(
+                    timeline.with(more).at(now), lag.with(moreLag, now), watchedSince, readUntil, unsaved, archived);
         }
 
         /** Returns this entry with the events of a snapshot that had started at the given time. */
@@ -58,11 +66,20 @@ final class Timelines {
                     .filter(event -> !event.time().isAfter(until))
                     .filter(event -> event.last().isAfter(readUntil) || !isEcho(event))
                     .toList();
-            Timeline next = timeline.with(settled).with(others).at(now);
+            Instant watched = watchedSince.filter(now::isAfter).orElse(now);
+            Timeline next = timeline.with(settled)
+                    .with(others.stream().map(event -> event.notBefore(watched)).toList())
+                    .at(now);
             DayOfLag current = application.lag().isPresent()
                     ? DayOfLag.of(now, List.of((float) application.lag().getAsLong()))
                     : DayOfLag.UNKNOWN;
-            return new Entry(next, lag.with(current, now), until, unsaved || timeline.lacks(next), archived);
+            return new Entry(
+                    next,
+                    lag.with(current, now),
+                    Optional.of(watched),
+                    until,
+                    unsaved || timeline.lacks(next),
+                    archived);
         }
 
         /** Returns whether an old event was dropped before, or is a part of a rebalance that is already there. */
@@ -142,6 +159,7 @@ final class Timelines {
             fitting = new Entry(
                     longer.limitedTo(longer.events().size() * 9 / 10),
                     entry.lag(),
+                    entry.watchedSince(),
                     entry.readUntil(),
                     entry.unsaved(),
                     entry.archived());

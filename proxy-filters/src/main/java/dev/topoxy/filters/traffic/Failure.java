@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  * @param error the name of Kafka's error, or of the status for {@link Operation#ASSIGNMENT}
  * @param message the broker's explanation, or empty
  * @param source the client that got the error last
- * @param first start of the current series of such errors, which may have successes in between
+ * @param first start of the current series of such errors. It only has successes in between if clients do not retry it.
  * @param since time since which the operation has failed without a success
  * @param count length of the series; errors within the same second count as one
  * @param succeededSince whether the same operation has succeeded after the last error, for the same user and partition
@@ -108,6 +108,9 @@ public record Failure(
         if (otherPartition && !succeededSince && next.last.isBefore(last.plusSeconds(10))) {
             return this;
         }
+        if ((succeededSince || otherPartition) && Refusals.isRetriable(this)) {
+            return next;
+        }
         return new Failure(
                 next.target,
                 error,
@@ -120,24 +123,43 @@ public record Failure(
                 false);
     }
 
-    /** Returns what two proxies have seen of the same failure. */
-    Failure with(Failure other) {
-        Failure later = other.last.isAfter(last) ? other : this;
-        Failure earlier = other.last.isAfter(last) ? this : other;
-        if (later.first.isAfter(earlier.last.plus(MAX_PAUSE))) {
-            return later;
+    /** Returns what two proxies have seen of the same failure in the same partition. The other one is not later. */
+    Failure withEarlier(Failure earlier) {
+        if (first.isAfter(earlier.last.plus(MAX_PAUSE)) || (earlier.succeededSince && Refusals.isRetriable(this))) {
+            return this;
         }
-        boolean oneRun = !earlier.succeededSince && earlier.target.partition.equals(later.target.partition);
+        Instant start = first.isBefore(earlier.first) ? first : earlier.first;
+        long seconds = last.getEpochSecond() - start.getEpochSecond() + 1;
         return new Failure(
-                later.target,
+                target,
                 error,
-                later.message,
-                later.source,
-                first.isBefore(other.first) ? first : other.first,
-                oneRun && earlier.since.isBefore(later.since) ? earlier.since : later.since,
-                later.last,
-                Math.max(count, other.count),
-                later.succeededSince);
+                message,
+                source,
+                start,
+                !earlier.succeededSince && earlier.since.isBefore(since) ? earlier.since : since,
+                last,
+                Math.max(Math.max(count, earlier.count), Math.min(count + earlier.count, seconds)),
+                succeededSince);
+    }
+
+    /** Returns this failure with a success that another proxy has seen. */
+    Failure succeededAt(Instant time) {
+        if (time.isAfter(last)) {
+            return succeeded();
+        }
+        if (!time.isAfter(since)) {
+            return this;
+        }
+        return new Failure(
+                target,
+                error,
+                message,
+                source,
+                Refusals.isRetriable(this) ? time : first,
+                time,
+                last,
+                count,
+                succeededSince);
     }
 
     Failure succeeded() {

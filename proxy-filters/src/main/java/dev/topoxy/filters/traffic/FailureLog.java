@@ -1,11 +1,13 @@
 package dev.topoxy.filters.traffic;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The latest failures of one application. {@link #isFailing} runs for every Fetch and Produce, so it takes no lock. The
@@ -25,7 +27,12 @@ final class FailureLog {
     private final int maxFailures;
     private final List<Failure> failures = new ArrayList<>();
 
-    /** The failures without a success since. */
+    /** Failures at other proxies, whose retries may pass this one. */
+    private final List<Failure> awaited = new ArrayList<>();
+
+    private final List<Success> successes = new ArrayList<>();
+
+    /** The failures without a success since, including the awaited ones. */
     private volatile Failure[] open = {};
 
     FailureLog(int maxFailures) {
@@ -77,8 +84,47 @@ final class FailureLog {
         }
     }
 
+    /** Ends the failures that match, here and at other proxies. */
+    void succeeded(Predicate<Failure> filter, Instant now) {
+        for (Failure failure : awaited) {
+            if (filter.test(failure)) {
+                successes.removeIf(known -> known.isOf(failure));
+                if (successes.size() == maxFailures) {
+                    successes.remove(0);
+                }
+                successes.add(new Success(failure.target(), failure.source().user(), now));
+            }
+        }
+        awaited.removeIf(filter);
+        change(filter, Failure::succeeded);
+    }
+
+    /** Replaces the failures of other proxies that wait for a success. Returns whether this log has changed. */
+    boolean await(List<Failure> elsewhere) {
+        List<Failure> unresolved = elsewhere.stream()
+                .filter(failure -> !failure.succeededSince()
+                        && successes.stream()
+                                .noneMatch(each ->
+                                        each.isOf(failure) && each.time().isAfter(failure.last())))
+                .limit(maxFailures)
+                .toList();
+        if (unresolved.equals(awaited)) {
+            return false;
+        }
+        awaited.clear();
+        awaited.addAll(unresolved);
+        publish();
+        return true;
+    }
+
     private void publish() {
-        open = failures.stream().filter(each -> !each.succeededSince()).toArray(Failure[]::new);
+        open = Stream.concat(failures.stream(), awaited.stream())
+                .filter(each -> !each.succeededSince())
+                .toArray(Failure[]::new);
+    }
+
+    List<Success> successes() {
+        return List.copyOf(successes);
     }
 
     List<Failure> all() {

@@ -9,6 +9,7 @@ import dev.topoxy.filters.traffic.TopicUse.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -93,18 +94,28 @@ final class GroupTraffic {
         return failures.isFailing(operation, topic, partition);
     }
 
-    /** Records that an operation has worked for a user. */
-    void succeeded(Operation operation, String topic, int partition, String user) {
-        if (failures.isFailing(operation, topic, partition)) {
-            endFailures(operation, topic, partition, user);
+    /** Records that an operation has worked for a user. Only call it if the operation {@link #isFailing}. */
+    void succeeded(Operation operation, String topic, int partition, String user, Instant now) {
+        synchronized (this) {
+            failures.succeeded(
+                    each -> FailureLog.matches(each, operation, topic, partition)
+                            && each.source().user().equals(user),
+                    now);
         }
+        grown.run();
     }
 
-    private synchronized void endFailures(Operation operation, String topic, int partition, String user) {
-        failures.change(
-                each -> FailureLog.matches(each, operation, topic, partition)
-                        && each.source().user().equals(user),
-                Failure::succeeded);
+    /** Learns what other proxies have seen, without sharing it as this one's own. */
+    void learn(GroupErrors errors, Collection<String> inputs, TopicNames names) {
+        boolean more;
+        synchronized (this) {
+            more = failures.await(errors.failures());
+            for (String input : inputs) {
+                more |= topics.subscribedElsewhere(input);
+            }
+            errors.lastAssigned().ifPresent(time -> topics.assigned(names, time.toEpochMilli()));
+        }
+        grownIf(more);
     }
 
     synchronized void throttled(Throttling delay) {
@@ -137,23 +148,15 @@ final class GroupTraffic {
             String name = known == null || joining.isPresent()
                     ? Member.instance(client, joining.orElse(Profile.UNKNOWN))
                     : known.name();
-            instances.put(
-                    member.instance(),
-                    known == null
-                            ? new InstanceHeartbeats(member, client.id(), name, now, now, Optional.empty())
-                            : known.seenAt(now, joining.isPresent()).named(name));
+            InstanceHeartbeats current = known == null
+                    ? new InstanceHeartbeats(member, client.id(), name, now, now, Optional.empty(), joining.isEmpty())
+                    : known.seenAt(now, joining.isPresent()).named(name);
+            instances.put(member.instance(), current);
             // Anyone can fail to log in or to join in an application's name, but not keep its members from running.
-            failures.change(
-                    each -> each.operation().precedesMembership() && isSameClient(each, member), Failure::succeeded);
+            failures.change(current::isLikeClientOf, Failure::succeeded);
         }
         grownIf(known == null);
         return Optional.ofNullable(known).map(InstanceHeartbeats::seen);
-    }
-
-    private static boolean isSameClient(Failure failure, Failure.Source member) {
-        return failure.source().user().equals(member.user())
-                && (failure.operation() != Operation.LOGIN
-                        || failure.source().address().equals(member.address()));
     }
 
     /** Keeps the instance that has run steadily last, because it proves that older failures are over. */
@@ -183,7 +186,7 @@ final class GroupTraffic {
             }
             if (event.assignment().isPresent() && statuses.isEmpty()) {
                 lastAssigned = now;
-                topics.assigned(names);
+                topics.assigned(names, now.toEpochMilli());
             }
             // A shutdown replaces the status that has caused it.
             if (event.statuses().isPresent() && !has(statuses, Status.Kind.SHUTDOWN_APPLICATION.name())) {
@@ -237,6 +240,7 @@ final class GroupTraffic {
                 transactions,
                 List.copyOf(instances.values()),
                 Optional.ofNullable(lastAssigned),
-                Optional.ofNullable(unassignedSince));
+                Optional.ofNullable(unassignedSince),
+                failures.successes());
     }
 }

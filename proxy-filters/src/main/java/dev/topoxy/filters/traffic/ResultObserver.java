@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.traffic.TopicUse.Kind;
+import java.time.Instant;
 import java.util.OptionalInt;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -133,7 +134,7 @@ final class ResultObserver implements FieldObserver {
         }
         if (kind == Kind.CREATED) {
             traffic.used(topic, Kind.DESCRIBED, client.now());
-            traffic.succeeded(Operation.DESCRIBE, topic, FailureLog.NO_PARTITION, client.user());
+            succeeded(traffic, Operation.DESCRIBE, topic, FailureLog.NO_PARTITION);
         }
     }
 
@@ -168,7 +169,13 @@ final class ResultObserver implements FieldObserver {
     private void succeeded(Exchange exchange, String topic, int partition) {
         GroupTraffic traffic = traffic(exchange);
         if (traffic != null) {
-            traffic.succeeded(operation(exchange), topic, partition, client.user());
+            succeeded(traffic, operation(exchange), topic, partition);
+        }
+    }
+
+    private void succeeded(GroupTraffic traffic, Operation operation, String topic, int partition) {
+        if (traffic.isFailing(operation, topic, partition)) {
+            traffic.succeeded(operation, topic, partition, client.user(), Instant.ofEpochMilli(client.now()));
         }
     }
 

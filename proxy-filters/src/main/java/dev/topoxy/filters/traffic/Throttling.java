@@ -13,7 +13,7 @@ import java.time.Instant;
 public record Throttling(Operation operation, Failure.Source source, Instant since, Instant until, Duration delayed) {
 
     /** A longer time without a delay ends a period. */
-    public static final Duration MAX_PAUSE = Duration.ofSeconds(12);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(12);
 
     /** Returns this period, continued by a delay that has just started. */
     Throttling then(Throttling next) {

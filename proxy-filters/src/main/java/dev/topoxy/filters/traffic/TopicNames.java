@@ -6,8 +6,8 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.Field;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -30,8 +30,10 @@ public final class TopicNames {
     /** Divisor of the share's size for the number of topics in a cache. */
     private static final int BYTES_PER_SLOT = 512;
 
-    private record Topic(Uuid id, String name, int partitions) {}
+    /** A topic, and when this proxy first learned its number of partitions. */
+    record Topic(Uuid id, String name, int partitions, long learnedMillis) {}
 
+    private final InstantSource clock;
     private final BoundedMap<Uuid, Topic> byId;
     private final BoundedMap<String, Topic> byName;
     private final BoundedMap<Uuid, CompletableFuture<Optional<String>>> lookups;
@@ -41,7 +43,8 @@ public final class TopicNames {
     private final @Nullable Topic[] recentIds;
     private final @Nullable String[] recentNames;
 
-    public TopicNames(HeapShare share, LongSupplier nanoTime) {
+    public TopicNames(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
+        this.clock = clock;
         byId = new BoundedMap<>(share);
         byName = new BoundedMap<>(share);
         lookups = new BoundedMap<>(share, LOOKUP_PAUSE, nanoTime);
@@ -69,9 +72,8 @@ public final class TopicNames {
                 .map(Topic::name);
     }
 
-    public OptionalInt partitions(String name) {
-        Topic topic = byName.get(name);
-        return topic == null ? OptionalInt.empty() : OptionalInt.of(topic.partitions);
+    Optional<Topic> topic(String name) {
+        return Optional.ofNullable(byName.get(name));
     }
 
     /**
@@ -108,7 +110,7 @@ public final class TopicNames {
         // A topic never shrinks. A lower number comes from a broker that is behind, or from one page of a response.
         boolean current = known != null
                 && (hasId ? known.id.equals(id) && known.partitions >= partitions : known.partitions == partitions);
-        Topic topic = known != null && current ? known : new Topic(id, name, partitions);
+        Topic topic = known != null && current ? known : new Topic(id, name, partitions, clock.millis());
         if (!current) {
             byName.put(name, topic);
         }

@@ -1,7 +1,6 @@
 package dev.topoxy.filters.traffic;
 
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -58,9 +57,18 @@ public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores,
      * The number of partitions of a topic.
      *
      * @param whenAssigned their number when a member last got an assignment, if it is known
-     * @param seen when the application last used the topic
+     * @param seen when a proxy learned the number, so that the latest one counts
      */
-    public record Size(String topic, int partitions, OptionalInt whenAssigned, Instant seen) {}
+    public record Size(String topic, int partitions, OptionalInt whenAssigned, Instant seen) {
+
+        private static final Comparator<Size> OLDEST_FIRST = Comparator.comparing(Size::seen)
+                .thenComparingInt(Size::partitions)
+                .thenComparingInt(size -> size.whenAssigned.orElse(0));
+
+        private Size replacedBy(Size later) {
+            return later.whenAssigned.isPresent() ? later : new Size(topic, later.partitions, whenAssigned, later.seen);
+        }
+    }
 
     /** The progress of a restore consumer in one partition. It also reads for standby tasks. */
     public record Restore(String topic, int partition, long position, long end) {
@@ -69,20 +77,38 @@ public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores,
         }
     }
 
-    /** Merges what several proxies have seen. */
+    /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static TopicUse of(List<TopicUse> all) {
         return new TopicUse(
-                latest(all.stream().map(TopicUse::uses), use -> use.topic + " " + use.kind, Use::last),
-                latest(all.stream().map(TopicUse::sizes), Size::topic, Size::seen),
-                all.stream().flatMap(each -> each.restores.stream()).toList(),
+                merged(
+                        all.stream().flatMap(each -> each.uses.stream()),
+                        use -> use.topic + " " + use.kind,
+                        BinaryOperator.maxBy(Comparator.comparing(Use::last))),
+                merged(
+                        all.stream().flatMap(each -> each.sizes.stream()).sorted(Size.OLDEST_FIRST),
+                        Size::topic,
+                        Size::replacedBy),
+                all.stream()
+                        .flatMap(each -> each.restores.stream())
+                        .distinct()
+                        .sorted(Comparator.comparing(Restore::topic)
+                                .thenComparingInt(Restore::partition)
+                                .thenComparingLong(Restore::position)
+                                .thenComparingLong(Restore::end))
+                        .toList(),
                 all.stream().flatMap(each -> each.adminSeen.stream()).max(Comparator.naturalOrder()));
     }
 
-    private static <T> List<T> latest(Stream<List<T>> lists, Function<T, String> key, Function<T, Instant> time) {
-        return List.copyOf(lists.flatMap(Collection::stream)
-                .collect(Collectors.toMap(
-                        key, Function.identity(), BinaryOperator.maxBy(Comparator.comparing(time)), TreeMap::new))
+    private static <T> List<T> merged(Stream<T> facts, Function<T, String> key, BinaryOperator<T> merge) {
+        return List.copyOf(facts.collect(Collectors.toMap(key, Function.identity(), merge, TreeMap::new))
                 .values());
+    }
+
+    /** Returns the topics that the members of the group subscribe to or read. */
+    SortedSet<String> inputs() {
+        SortedSet<String> inputs = topics(Kind.SUBSCRIBED);
+        inputs.addAll(topics(Kind.READ));
+        return inputs;
     }
 
     /** Returns whether the application uses so many topics that some may be missing. */

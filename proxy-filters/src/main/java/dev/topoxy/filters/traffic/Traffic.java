@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -47,7 +48,7 @@ public final class Traffic implements Feature {
      */
     public Traffic(HeapShare groups, LongSupplier nanoTime, InstantSource clock) {
         HeapShare share = groups.part(3);
-        this.names = new TopicNames(share.part(4), nanoTime);
+        this.names = new TopicNames(share.part(4), nanoTime, clock);
         this.attribution = new Attribution(share, nanoTime);
         this.store = new TrafficStore(attribution, share, nanoTime);
         this.transactions = new OpenTransactions(attribution, share.part(4), nanoTime);
@@ -130,22 +131,47 @@ public final class Traffic implements Feature {
     }
 
     /**
-     * Learns the members that another proxy has seen. Behind a load balancer, the other connections of their processes may
-     * come here.
+     * Learns what other proxies have seen of an application. Behind a load balancer, the other connections of its processes
+     * may come here.
+     *
+     * @param balanced whether this proxy is one of several that share the connections of their clients
      */
-    public void learnMembers(String groupId, GroupErrors elsewhere) {
-        Instant recently = clock.instant().minus(RECENTLY);
-        for (InstanceHeartbeats instance : elsewhere.instances()) {
-            ClientName name = ClientName.of(instance.clientId());
-            if (instance.seen().isAfter(recently)
-                    && (name.isUnique() || !isLoopback(instance.source().address()))) {
-                attribution.accepted(groupId, name, instance.source());
-                store.adopt(name, instance.source(), names, clock.instant());
+    public void learn(String groupId, GroupErrors errors, TopicUse use, boolean balanced) {
+        Instant now = clock.instant();
+        List<InstanceHeartbeats> members = errors.instances().stream()
+                .filter(instance -> instance.seen().isAfter(now.minus(RECENTLY)))
+                .filter(instance -> balanced
+                        || ClientName.of(instance.clientId()).isUnique()
+                        || !isLoopback(instance.source().address()))
+                .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        members.forEach(member -> attribution.accepted(groupId, ClientName.of(member.clientId()), member.source()));
+        Set<String> inputs = use.inputs();
+        boolean hasNews = balanced && inputs.stream().anyMatch(input -> knowsBetter(input, use));
+        if (hasNews || store.find(groupId) != null || members.stream().anyMatch(store::isStranger)) {
+            GroupTraffic group = store.group(groupId);
+            group.learn(errors, inputs, names);
+            members.forEach(member -> store.adopt(ClientName.of(member.clientId()), member.source(), names, now));
+            if (hasNews) {
+                group.active(ClientRole.OTHER, now.toEpochMilli());
             }
         }
     }
 
-    /** Such an address means another host at each proxy. */
+    /** Returns whether the number of partitions of a topic has passed this proxy, and the others lack it. */
+    private boolean knowsBetter(String topic, TopicUse elsewhere) {
+        return names.topic(topic)
+                .filter(here -> elsewhere
+                        .size(topic)
+                        .filter(size -> size.partitions() == here.partitions()
+                                || size.seen().toEpochMilli() > here.learnedMillis())
+                        .isEmpty())
+                .isPresent();
+    }
+
+    /** Such an address means another host at each sidecar. */
     private static boolean isLoopback(String address) {
         return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
     }

@@ -96,7 +96,9 @@ final class TrafficStore {
     void failed(ClientName client, Failure failure) {
         Optional<String> owner = ownerOf(client, failure);
         owner.ifPresent(groupId -> group(groupId).failed(failure));
-        boolean mayJoin = client.isStreams() || failure.operation() == Operation.DESCRIBE;
+        boolean mayJoin = client.isStreams()
+                || failure.operation() == Operation.DESCRIBE
+                || failure.operation().namesGroup();
         // Who fails to log in or to join has only been presumed to belong to an application.
         boolean unverified = failure.operation().precedesMembership()
                 ? Refusals.keepsOut(failure)
@@ -129,6 +131,12 @@ final class TrafficStore {
                 && group.isSubscribed(failure.topic());
     }
 
+    /** Returns whether a member of another proxy has had traffic here before it was known. */
+    boolean isStranger(InstanceHeartbeats member) {
+        return strangers.get(Attribution.Key.of(Match.SAME_PROCESS, ClientName.of(member.clientId()), member.source()))
+                != null;
+    }
+
     /** Passes what a client has done just before it became a member to its application. */
     void adopt(ClientName client, Failure.Source member, TopicNames names, Instant now) {
         Attribution.Key key = Attribution.Key.of(Match.SAME_PROCESS, client, member);
@@ -139,7 +147,7 @@ final class TrafficStore {
         }
         strangers.remove(key);
         for (Failure failure : stranger.failures()) {
-            if (!failure.succeededSince()
+            if (!(failure.succeededSince() && Refusals.isRetriable(failure))
                     && !failure.operation().precedesMembership()
                     && failure.last().isAfter(now.minus(BEFORE_JOIN))) {
                 failed(client, failure);

@@ -30,8 +30,15 @@ final class UsedTopics {
     private static final class Topic {
         private final long[] lastUse = new long[KINDS.length];
         private int partitions;
+        private long partitionsLearned;
         private int partitionsWhenAssigned;
+        private volatile boolean subscribedElsewhere;
         private Progress[] restores = {};
+
+        void updatePartitions(TopicNames.Topic known) {
+            partitions = known.partitions();
+            partitionsLearned = known.learnedMillis();
+        }
 
         long lastUse() {
             return Arrays.stream(lastUse).max().orElse(0);
@@ -70,7 +77,17 @@ final class UsedTopics {
 
     boolean isSubscribed(String name) {
         Topic topic = topics.get(name);
-        return topic != null && topic.lastUse[Kind.SUBSCRIBED.ordinal()] > 0;
+        return topic != null && (topic.subscribedElsewhere || topic.lastUse[Kind.SUBSCRIBED.ordinal()] > 0);
+    }
+
+    /** Records an input that another proxy has seen. Returns whether this object has grown. */
+    boolean subscribedElsewhere(String name) {
+        boolean isNew = !topics.containsKey(name);
+        if (isNew && topics.size() >= maxTopics) {
+            return false;
+        }
+        topics.computeIfAbsent(name, any -> new Topic()).subscribedElsewhere = true;
+        return isNew;
     }
 
     void adminSeen(long now) {
@@ -108,10 +125,12 @@ final class UsedTopics {
     }
 
     /** Remembers the partition counts with which an assignment has worked. */
-    void assigned(TopicNames names) {
+    void assigned(TopicNames names, long time) {
         topics.forEach((name, topic) -> {
-            topic.partitions = names.partitions(name).orElse(topic.partitions);
-            topic.partitionsWhenAssigned = topic.partitions;
+            names.topic(name).ifPresent(topic::updatePartitions);
+            if (topic.partitionsLearned <= time) {
+                topic.partitionsWhenAssigned = topic.partitions;
+            }
         });
     }
 
@@ -129,12 +148,12 @@ final class UsedTopics {
             for (Kind kind : KINDS) {
                 time(topic.lastUse[kind.ordinal()]).ifPresent(last -> uses.add(new TopicUse.Use(name, kind, last)));
             }
-            topic.partitions = names.partitions(name).orElse(topic.partitions);
+            names.topic(name).ifPresent(topic::updatePartitions);
             if (topic.partitions > 0) {
                 int before = topic.partitionsWhenAssigned;
                 OptionalInt whenAssigned = before > 0 ? OptionalInt.of(before) : OptionalInt.empty();
-                sizes.add(
-                        new TopicUse.Size(name, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.lastUse())));
+                sizes.add(new TopicUse.Size(
+                        name, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
             }
             for (int partition = 0; partition < topic.restores.length; partition++) {
                 Progress each = topic.restores[partition];

@@ -39,8 +39,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the texts that operators read about the problems of the application {@code shop}. */
 class DiagnosisTest {
@@ -175,9 +173,8 @@ class DiagnosisTest {
         assertThat(problem.task()).contains("0_2");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {10, 50})
-    void dropped_records_are_a_problem_until_the_next_ones_are_overdue(int period) {
+    @Test
+    void dropped_records_are_a_problem_until_a_minute_has_passed_without_them() {
         HeapShare share = HeapShare.ofBytes(5 << 20);
         ProblemTracker tracker = new ProblemTracker("main", share, System::nanoTime);
         GroupCatalog catalog = new StubbedModel(
@@ -186,11 +183,11 @@ class DiagnosisTest {
         int last = 500;
         for (int second = 0; second < last + 120; second += 5) {
             now = NOW.plusSeconds(second);
-            metrics.drop("0_2", second < last + 60 ? 1_204 : 0, 1_000L * (Math.min(second, last) / period));
+            metrics.drop("0_2", second < last + 60 ? 1_204 : 0, 1_000L * (Math.min(second, last) / 10));
             tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()));
             assertThat(tracker.reported("shop"))
                     .as("after %d s", second)
-                    .hasSize(second >= 120 && second < Math.min(last + 65, last + period + 20) ? 1 : 0);
+                    .hasSize(second >= 120 && second < last + 65 ? 1 : 0);
         }
     }
 
@@ -222,7 +219,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void dead_threads_are_reported_with_their_instance() {
+    void a_dead_thread_is_reported_with_its_instance_and_not_again_at_a_later_rebalance() {
         metrics.processes.set(
                 0,
                 new StreamProcess(
@@ -230,14 +227,16 @@ class DiagnosisTest {
                         NOW,
                         State.RUNNING,
                         OptionalLong.of(7),
-                        OptionalLong.of(1)));
-        assertThat(Diagnosis.of(shop(), true)).as("long after it was replaced").isEmpty();
+                        OptionalLong.of(1),
+                        Optional.of(NOW.minusSeconds(25))));
 
-        rebalances.add(
-                new Rebalance(1, NOW.minusSeconds(8), Cause.JOINED, List.of("m2"), List.of("shop-0"), List.of()));
         Problem problem = only(Kind.THREAD_DIED);
         assertThat(problem.title()).isEqualTo("1 thread died");
         assertThat(problem.text()).startsWith("7 threads of shop-0 are alive.");
+
+        now = NOW.plusSeconds(10);
+        rebalances.add(new Rebalance(1, now, Cause.JOINED, List.of("m2"), List.of("shop-0"), List.of()));
+        assertThat(MetricsDiagnosis.of(shop())).isEmpty();
     }
 
     private static Rebalance removal(int number, Optional<Instant> to) {
@@ -435,18 +434,20 @@ class DiagnosisTest {
         List<Problem> found = Diagnosis.of(shop(), true);
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 120; seconds += 10) {
-            history = history.after(found, NOW.plusSeconds(seconds));
+            history = history.after(found, Instant.EPOCH, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, NOW.plusSeconds(120));
+        history = history.after(found, Instant.EPOCH, NOW.plusSeconds(120));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), NOW.plusSeconds(125));
+        history = history.after(List.of(), Instant.EPOCH, NOW.plusSeconds(125));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), NOW.plusSeconds(130));
+        history = history.after(List.of(), Instant.EPOCH, NOW.plusSeconds(130));
         assertThat(history.entries()).isEmpty();
 
-        ProblemHistory peak = ProblemHistory.NONE.after(found, NOW).after(List.of(), NOW.plusSeconds(10));
+        ProblemHistory peak = ProblemHistory.NONE
+                .after(found, Instant.EPOCH, NOW)
+                .after(List.of(), Instant.EPOCH, NOW.plusSeconds(10));
         assertThat(peak.entries()).isEmpty();
     }
 

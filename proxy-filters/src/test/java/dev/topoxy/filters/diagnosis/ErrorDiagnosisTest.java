@@ -53,7 +53,7 @@ class ErrorDiagnosisTest {
 
     private List<Problem> problems(GroupErrors errors) {
         Application application = Application.builder("shop", scene.instant())
-                .membership(membership)
+                .membership(membership.equals(Membership.NONE) ? TrafficScene.membership(errors) : membership)
                 .offsets(offsets)
                 .topicUse(scene.topicUse("shop"))
                 .errors(errors)
@@ -122,14 +122,13 @@ class ErrorDiagnosisTest {
         shop.join().run(60);
         shop.write(CHANGELOG, MESSAGE_TOO_LARGE);
         shop.run(1, () -> shop.write(CHANGELOG, NONE));
-
-        scene.pass(12);
+        scene.pass(20);
         assertProblem("A record is too large for changelog " + CHANGELOG);
         scene.pass(7200);
         Instance restarted = scene.start("shop").join();
         restarted.run(5);
         assertProblem("A record is too large for changelog " + CHANGELOG);
-        restarted.run(8);
+        restarted.run(55);
         assertQuiet();
         scene.start("shop").join();
         assertQuiet();
@@ -324,7 +323,8 @@ class ErrorDiagnosisTest {
                 new Transactions(0, Optional.empty(), aborts),
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
 
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, now.minusSeconds(40), now));
         assertThat(problems(errors)).isEmpty();
@@ -389,17 +389,17 @@ class ErrorDiagnosisTest {
     }
 
     @Test
-    void a_failed_write_lasts_until_the_restarted_application_has_got_as_far() {
+    void a_failed_write_lasts_while_the_restarted_application_may_not_have_got_as_far() {
         shop.join().run(5);
-        Instant failed = scene.instant();
+
         shop.write(CHANGELOG, Errors.MESSAGE_TOO_LARGE);
         scene.pass(20);
         Instance restarted = scene.start("shop").join();
         restarted.run(40);
-        offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, failed, scene.instant()));
+
         assertThat(problems()).extracting(Problem::kind).containsExactly(Problem.Kind.RECORD_TOO_LARGE);
 
-        restarted.write(CHANGELOG, NONE);
+        restarted.run(20, () -> restarted.write(CHANGELOG, NONE));
         assertQuiet();
     }
 
@@ -425,7 +425,7 @@ class ErrorDiagnosisTest {
 
         shop.run(20, mostly);
         assertProblem("A quota slows down writing");
-        shop.run(14);
+        shop.run(16);
         assertQuiet();
     }
 }

@@ -170,7 +170,8 @@ public final class SimulatedGroup {
                         new Transactions(0, Optional.empty(), aborts),
                         List.of(),
                         Optional.empty(),
-                        Optional.empty()),
+                        Optional.empty(),
+                        List.of()),
                 Optional.empty());
     }
 

@@ -97,7 +97,8 @@ class SummaryFormatTest {
                                 ApplicationMetrics.State.RUNNING,
                                 OptionalLong.of(3),
                                 OptionalLong.empty(),
-                                0));
+                                0,
+                                OptionalLong.empty()));
 
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         try (MessageOutput out = new MessageOutput(written)) {

@@ -16,6 +16,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.testkit.RelayedConnection;
+import dev.topoxy.filters.timeline.TimelineEvent;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -281,6 +282,14 @@ class LagTest {
             assertThat(offsets().runsElsewhere()).isFalse();
         });
         assertThat(offsets().lastReset().orElseThrow()).isAfter(Simulation.START.plusSeconds(235));
+        assertThat(world.proxy
+                        .applications
+                        .timeline(Simulation.GROUP)
+                        .orElseThrow()
+                        .timeline()
+                        .events())
+                .filteredOn(event -> event.type() == TimelineEvent.Category.RESET)
+                .hasSize(1);
     }
 
     @Test

@@ -352,8 +352,8 @@ class GroupMetricsTest {
     @Test
     void threads_that_failed_before_a_process_came_from_another_proxy_are_not_counted_again() {
         Uuid other = Uuid.randomUuid();
-        ProcessMetrics process =
-                new ProcessMetrics(other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(0), 0);
+        ProcessMetrics process = new ProcessMetrics(
+                other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(0), 0, OptionalLong.empty());
         group.tryReplace(other, new Reports(Map.of(), Map.of("process", process)));
         now += Duration.ofMinutes(6).toNanos();
         group.tryReplace(other, new Reports(Map.of(), Map.of()));
@@ -361,6 +361,34 @@ class GroupMetricsTest {
         report("a", consumed("orders", "0_0", 1));
         reportFailedThreads(1, NEW);
         assertThat(failedThreads()).hasValue(0);
+    }
+
+    @Test
+    void a_thread_has_failed_when_the_count_grew_here_or_at_another_proxy() {
+        report("a", consumed("orders", "0_0", 1));
+        reportFailedThreads(1, OLD);
+        assertThat(lastFailure()).isEmpty();
+        reportFailedThreads(2, OLD);
+
+        now += Duration.ofSeconds(5).toNanos();
+        reportFailedThreads(2, OLD);
+        assertThat(Duration.between(
+                                lastFailure().orElseThrow(),
+                                current().orElseThrow().processes().get(0).reportedAt())
+                        .toMillis())
+                .isCloseTo(5_000, within(100L));
+
+        now += Duration.ofSeconds(5).toNanos();
+        Uuid other = Uuid.randomUuid();
+        ProcessMetrics process = new ProcessMetrics(
+                other, now, State.RUNNING, OptionalLong.of(8), OptionalLong.of(2), 0, OptionalLong.empty());
+        group.tryReplace(other, new Reports(Map.of(), Map.of("process", process)));
+        assertThat(current().orElseThrow().processes().get(0))
+                .matches(each -> each.lastFailure().equals(Optional.of(each.reportedAt())));
+    }
+
+    private Optional<Instant> lastFailure() {
+        return current().orElseThrow().processes().get(0).lastFailure();
     }
 
     private void reportFailedThreads(double count, long age) {

@@ -83,7 +83,12 @@ public final class ReportedMetrics implements LiveMetrics {
             stores.add(new Store("customers", task, 1_000));
         }
         processes.add(new StreamProcess(
-                "6b5c01aa-1111-2222-3333-0123456789ab", NOW, State.RUNNING, OptionalLong.of(2), OptionalLong.of(0)));
+                "6b5c01aa-1111-2222-3333-0123456789ab",
+                NOW,
+                State.RUNNING,
+                OptionalLong.of(2),
+                OptionalLong.of(0),
+                Optional.empty()));
     }
 
     private static Task task(String task, String member) {

@@ -3,8 +3,10 @@ package dev.topoxy.filters.testkit;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Status;
+import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.traffic.GroupErrors;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -58,6 +61,16 @@ public final class TrafficScene implements InstantSource {
 
     public GroupErrors errors(String group) {
         return traffic.errors(group).orElse(GroupErrors.NONE);
+    }
+
+    /** Returns a group with one member for each instance that has sent heartbeats. None of them has left. */
+    public static Membership membership(GroupErrors errors) {
+        List<Member> members = errors.instances().stream()
+                .map(each -> Member.builder(
+                                each.instance(), each.clientId(), each.source().address(), each.seen())
+                        .build())
+                .toList();
+        return new Membership(members, List.of(), OptionalInt.empty());
     }
 
     public TopicUse topicUse(String group) {

@@ -216,7 +216,7 @@ class AttributionTest {
         elsewhere.start("shop", "shop", "alice", HOST).join();
         scene.start("shop", "shop", "alice", HOST).write("a", MESSAGE_TOO_LARGE);
 
-        scene.traffic.learnMembers("shop", elsewhere.errors("shop"));
+        scene.traffic.learn("shop", elsewhere.errors("shop"), TopicUse.NONE, true);
 
         assertThat(errorsOf("shop")).containsExactly("MESSAGE_TOO_LARGE a");
     }
@@ -227,7 +227,7 @@ class AttributionTest {
         elsewhere.start("bank", "app", "alice", "127.0.0.1").join();
         Instance shop = scene.start("shop", "app", "alice", "127.0.0.1").join();
 
-        scene.traffic.learnMembers("bank", elsewhere.errors("bank"));
+        scene.traffic.learn("bank", elsewhere.errors("bank"), TopicUse.NONE, false);
         shop.write("a", MESSAGE_TOO_LARGE);
 
         assertThat(errorsOf("shop")).containsExactly("MESSAGE_TOO_LARGE a");
