@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /** Produces orders, and compares their number with what the application has counted. */
@@ -49,12 +51,20 @@ final class OrderLoad implements AutoCloseable {
     /** Produces orders without a pause until they are counted. */
     static OrderLoad start(DeployedApplication application) {
         OrderLoad load = new OrderLoad(application);
-        load.producing = CompletableFuture.runAsync(() -> {
-            while (!load.stopped) {
-                load.produce();
-            }
-        });
+        load.producing = CompletableFuture.runAsync(load::produceUntilStopped);
         return load;
+    }
+
+    private void produceUntilStopped() {
+        // The linger time limits the rate. Each transaction of the application still gets several rounds of orders.
+        Map<String, Object> settings = Map.of("bootstrap.servers", setup.bootstrap(), "linger.ms", 20);
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            while (!stopped) {
+                StreamsApp.produce(producer, setup, ORDERS_AT_ONCE);
+                produced.incrementAndGet();
+            }
+        }
     }
 
     /** Produces one order of each product. */

@@ -183,6 +183,13 @@ public final class StreamsApp implements AutoCloseable {
         settings.put("acks", "all");
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            produce(producer, setup, records);
+        }
+    }
+
+    /** Produces orders in the same way with a producer that stays open. */
+    public static void produce(KafkaProducer<String, String> producer, Setup setup, int records) {
+        try {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < records; i++) {
                 sent.add(producer.send(
