@@ -171,6 +171,7 @@ class TransportIT {
                 .withSasl(
                         new BrokerSasl(Map.of("alice", PASSWORD), Map.of("alice", PASSWORD), Set.of("alice", "carol")))
                 .withProperty("allow.everyone.if.no.acl.found", "true")
+                .withFastHeartbeats()
                 .withProperty("sasl.enabled.mechanisms", String.join(",", MECHANISMS))
                 .withProperty(
                         client + "oauthbearer.sasl.jaas.config",
@@ -312,7 +313,7 @@ class TransportIT {
         try (ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 "transport-clients",
                 System.getProperty("java.class.path"),
-                List.of("-Xmx512m", "-Djdk.net.hosts.file=" + hosts),
+                ChildJvm.shortLived("-Xmx512m", "-Djdk.net.hosts.file=" + hosts),
                 TransportClientsMain.class.getName(),
                 List.of(clients.toString()),
                 log))) {
@@ -420,7 +421,7 @@ class TransportIT {
                 List.of("--bootstrap-server", bootstrap(combination.cluster()), "--command-config", config.toString()));
         arguments.addAll(List.of(more));
         try (ChildJvm jvm = new KafkaTools(KafkaArtifacts.V4_4)
-                .start(tool, List.of("-Djdk.net.hosts.file=" + hosts), arguments, out, err)) {
+                .start(tool, ChildJvm.shortLived("-Djdk.net.hosts.file=" + hosts), arguments, out, err)) {
             int exitCode = jvm.exitCode(60);
             assertThat(exitCode).as(Files.readString(err)).isZero();
         }

@@ -15,7 +15,8 @@ final class TelemetryBroker {
 
     /** Returns a broker with the user alice, who has no permissions. Its internal listener needs no login. */
     static KafkaCluster shared() {
-        return SharedBrokers.of(
-                ClusterSpec.of(VERSION).withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
+        return SharedBrokers.of(ClusterSpec.of(VERSION)
+                .withFastHeartbeats()
+                .withSasl(BrokerSasl.withAdmin().withPlainUser("alice", "alice-secret")));
     }
 }

@@ -77,6 +77,12 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
+    /** Returns the given JVM arguments, after those that save CPU time in a JVM that runs for a few minutes at most. */
+    public static List<String> shortLived(String... jvmArgs) {
+        return Stream.concat(Stream.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), Stream.of(jvmArgs))
+                .toList();
+    }
+
     /** Starts a JVM. Its output is appended to that of this run of the tests in the files. */
     public static ChildJvm start(Command command) {
         return start(command.name(), command.line(), command.environment(), command.out(), command.err());

@@ -97,11 +97,8 @@ public final class ClassicApp implements AutoCloseable {
                         KafkaArtifacts.streamsClassPath(setup.version),
                         StreamsAppProcess.locationOf(ClassicAppMain.class),
                         StreamsAppProcess.locationOf(setup.topology)),
-                List.of(
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
+                ChildJvm.shortLived(
+                        "-Xmx128m", "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
                 ClassicAppMain.class.getName(),
                 args,
                 log));

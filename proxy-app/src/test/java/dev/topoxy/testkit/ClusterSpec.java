@@ -80,6 +80,15 @@ public record ClusterSpec(
                 linked);
     }
 
+    /**
+     * Lets the members of streams groups send a heartbeat each second instead of every five. Applications start sooner,
+     * because their tasks only arrive with the second heartbeat.
+     */
+    public ClusterSpec withFastHeartbeats() {
+        return withProperty("group.streams.min.heartbeat.interval.ms", "1000")
+                .withProperty("group.streams.heartbeat.interval.ms", "1000");
+    }
+
     public ClusterSpec withSasl(BrokerSasl security) {
         return new ClusterSpec(
                 version,

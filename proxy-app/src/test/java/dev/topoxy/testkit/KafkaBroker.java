@@ -28,8 +28,7 @@ public final class KafkaBroker {
     /** Name of the port that {@link #LINKED} advertises. The broker does not listen there. */
     static final String LINK = "LINK";
 
-    private static final List<String> DEFAULT_JVM_ARGS =
-            List.of("-Xmx256m", "-Xss512k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> DEFAULT_JVM_ARGS = ChildJvm.shortLived("-Xmx256m", "-Xss512k");
 
     private final ClusterSpec spec;
     private final int nodeId;

@@ -20,8 +20,7 @@ public final class KafkaTools {
     public static final String VERIFIABLE_PRODUCER = "org.apache.kafka.tools.VerifiableProducer";
     public static final String API_VERSIONS = "org.apache.kafka.tools.BrokerApiVersionsCommand";
 
-    private static final List<String> DEFAULT_JVM_ARGS =
-            List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> DEFAULT_JVM_ARGS = ChildJvm.shortLived("-Xmx256m");
     private static final long TIMEOUT_SECONDS = 120;
 
     /** Exit code and output of a tool. */

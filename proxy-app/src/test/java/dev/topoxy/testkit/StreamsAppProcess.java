@@ -71,11 +71,8 @@ public final class StreamsAppProcess implements AutoCloseable {
                         KafkaArtifacts.streamsClassPath(version),
                         locationOf(StreamsAppMain.class),
                         locationOf(Topologies.class)),
-                List.of(
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
+                ChildJvm.shortLived(
+                        "-Xmx256m", "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
                 StreamsAppMain.class.getName(),
                 args,
                 log));
