@@ -29,13 +29,14 @@
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-29T00:00:00Z</project.build.outputTimestamp>
-        <!-- Leaked buffers fail tests. -->
-        <test.jvm.args>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=16 -Xmx1g</test.jvm.args>
+        <!-- Leaked buffers fail tests. A report shows who retained and released the buffer, not each read and write. -->
+        <test.leak.args>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=16 -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.leak.args>
+        <test.jvm.args>${test.leak.args} -Xmx1g</test.jvm.args>
         <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
-        <test.long.forks>3</test.long.forks>
+        <test.long.forks>4</test.long.forks>
 
         <!-- Fuzz targets find leaks with a separate allocator that counts buffers exactly. -->
         <fuzz.jvm.args>-Dio.netty.leakDetection.level=disabled -Xmx1g</fuzz.jvm.args>

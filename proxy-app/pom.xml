@@ -393,6 +393,12 @@
                             <goal>integration-test</goal>
                             <goal>verify</goal>
                         </goals>
+                        <configuration>
+                            <environmentVariables>
+                                <!-- Like the JVMs of the tests, their proxies end too soon for the optimizing compiler. -->
+                                <TOPOXY_JVM_OPTS>${test.jit.args}</TOPOXY_JVM_OPTS>
+                            </environmentVariables>
+                        </configuration>
                     </execution>
                 </executions>
             </plugin>
@@ -419,6 +425,9 @@
                                     <excludedGroups>exclusive</excludedGroups>
                                     <reportNameSuffix>long</reportNameSuffix>
                                     <forkCount>${test.long.forks}</forkCount>
+                                    <environmentVariables>
+                                        <TOPOXY_JVM_OPTS>${test.jit.args}</TOPOXY_JVM_OPTS>
+                                    </environmentVariables>
                                 </configuration>
                             </execution>
                             <execution>
@@ -431,7 +440,7 @@
                                     <!-- An empty value would be replaced by the property of this name. -->
                                     <excludedGroups>none()</excludedGroups>
                                     <reportNameSuffix>exclusive</reportNameSuffix>
-                                    <!-- These tests need the whole machine and both compilers. -->
+                                    <!-- These tests and their proxies need the whole machine and both compilers. -->
                                     <forkCount>1</forkCount>
                                     <argLine>${test.jvm.args}</argLine>
                                 </configuration>

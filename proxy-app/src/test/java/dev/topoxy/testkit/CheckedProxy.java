@@ -13,11 +13,12 @@ import java.util.Map;
 /** A proxy process with strict leak detection. Closing it fails the test if it has logged an error or a leak. */
 public final class CheckedProxy implements ProxyUnderTest {
 
-    /** The environment of the launcher, with more memory for the records of the leak detector. */
+    /** Adds the leak detector, and memory for its records, to the Java options that the build sets. */
     private static final Map<String, String> ENVIRONMENT = Map.of(
             "TOPOXY_JVM_OPTS",
             "-XX:+UseSerialGC -Xms16m -Xmx96m -XX:MaxDirectMemorySize=64m -Xshare:auto"
-                    + " -Dio.netty.leakDetection.level=paranoid");
+                    + " -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true "
+                    + System.getenv().getOrDefault("TOPOXY_JVM_OPTS", ""));
 
     private final ProxyProcess process;
     private final Path log;
