@@ -1,8 +1,7 @@
 package dev.topoxy.app.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.docs.GeneratedPart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,15 +12,13 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the generated parts of the references. To update them, run {@code docs/generate}. */
 class CommandAndApiReferenceTest {
-    private static final String MARKER = "<!-- Generated from the code. -->\n";
-
     @Test
     void the_command_line_reference_contains_the_help_of_all_commands() throws Exception {
         StringBuilder sections = new StringBuilder(section("run and check", RunOptions.help()));
         for (Command command : Command.all()) {
             sections.append(section(command.name(), command.run(List.of("--help"), Map.of())));
         }
-        assertGenerated("cli.md", sections.toString());
+        GeneratedPart.assertMatches("cli.md", sections.toString());
     }
 
     @Test
@@ -35,20 +32,10 @@ class CommandAndApiReferenceTest {
                 table.append("| `" + method + " " + path.getKey() + "` | " + summary + " |\n");
             }
         }
-        assertGenerated("api.md", table.toString());
+        GeneratedPart.assertMatches("api.md", table.toString());
     }
 
     private static String section(String title, String help) {
         return "\n## " + title + "\n\n```text\n" + help + "```\n";
-    }
-
-    private static void assertGenerated(String name, String generated) throws IOException {
-        Path document = Path.of("..", "docs", name);
-        String text = Files.readString(document);
-        String expected = text.substring(0, text.indexOf(MARKER)) + MARKER + generated;
-        if (Boolean.getBoolean("topoxy.write.docs")) {
-            Files.writeString(document, expected);
-        }
-        assertThat(Files.readString(document)).isEqualTo(expected);
     }
 }
