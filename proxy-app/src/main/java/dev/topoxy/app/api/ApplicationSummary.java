@@ -11,15 +11,23 @@ import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The properties of an application that both lists and details show. */
+/**
+ * The properties of an application that both lists and details show.
+ *
+ * @param whyUnknown present if the status is unknown
+ * @param partitionStates number of partitions in each state that occurs
+ */
 public record ApplicationSummary(
         String application,
         String status,
+        @Nullable String whyUnknown,
         @JsonInclude(Include.NON_DEFAULT) boolean stopped,
         @Nullable String kind,
         @Nullable String protocol,
@@ -34,6 +42,7 @@ public record ApplicationSummary(
         @JsonInclude(Include.NON_EMPTY) List<String> estimates,
         @Nullable Long oldestRecordMs,
         @Nullable Long lagPerMinute,
+        @JsonInclude(Include.NON_EMPTY) Map<String, Integer> partitionStates,
         @Nullable TaskCount tasks,
         Instances instances,
         boolean partial,
@@ -129,9 +138,11 @@ public record ApplicationSummary(
         notRunning.addAll(application.restoringTasks().keySet());
         long running = tasks.stream().filter(task -> !notRunning.contains(task)).count();
         GroupOffsets offsets = application.offsets();
+        Applications.Status status = cluster.status(application);
         return new ApplicationSummary(
                 application.name(),
-                Records.word(cluster.status(application)),
+                Records.word(status),
+                status == Applications.Status.UNKNOWN ? cluster.whyUnknown(application) : null,
                 cluster.isStopped(application),
                 application.membership().kind().map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),
@@ -150,6 +161,7 @@ public record ApplicationSummary(
                         "recordsOutPerSecond"),
                 Numbers.whole(application.oldestRecord()),
                 Numbers.whole(application.lagPerMinute()),
+                countByState(offsets),
                 tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
                 Instances.of(application),
                 application.isPartial(),
@@ -164,5 +176,11 @@ public record ApplicationSummary(
                         .history()
                         .map(history -> new Series(history.lag(), history.interval()).lastHour())
                         .orElse(null));
+    }
+
+    private static Map<String, Integer> countByState(GroupOffsets offsets) {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        offsets.byState().forEach((state, partitions) -> counts.put(Records.word(state), partitions.size()));
+        return counts;
     }
 }

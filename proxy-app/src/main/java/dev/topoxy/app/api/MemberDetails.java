@@ -1,9 +1,12 @@
 package dev.topoxy.app.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.MemberState;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
@@ -31,19 +34,77 @@ public record MemberDetails(
         String instance,
         @Nullable String process,
         String clientId,
-        @Nullable String address,
-        @Nullable String instanceId,
-        @Nullable String endpoint,
         @Nullable Integer thread,
-        @Nullable String state,
-        @Nullable Double busy,
         @Nullable Instant lastSeen,
         List<String> active,
-        @Nullable List<String> standby,
-        @Nullable List<String> warmup,
-        @Nullable List<String> partitions,
-        @Nullable Double recordsPerSecond,
+        @JsonUnwrapped Heartbeats heartbeats,
+        @JsonUnwrapped Reported reported,
         @Nullable Instant waitingSince) {
+
+    /** What the group knows about a member. */
+    public record Heartbeats(
+            @Nullable String memberState,
+            @Nullable String address,
+            @Nullable String instanceId,
+            @Nullable String endpoint,
+            @Nullable List<String> standby,
+            @Nullable List<String> warmup,
+            @Nullable List<String> partitions) {
+
+        static final Heartbeats NONE = only(null);
+
+        private static Heartbeats only(@Nullable String memberState) {
+            return new Heartbeats(memberState, null, null, null, null, null, null);
+        }
+
+        static Heartbeats of(Application application, Member member) {
+            return new Heartbeats(
+                    Records.word(application.stateOf(member)),
+                    member.address(),
+                    member.instanceId().orElse(null),
+                    member.endpoint().orElse(null),
+                    member.tasks().map(Tasks::standby).orElse(null),
+                    member.tasks().map(Tasks::warmup).orElse(null),
+                    member.partitions().map(Partitions::names).orElse(null));
+        }
+
+        /** The metrics of a member outlive it. It is only known to be gone if all members of its group are known. */
+        static Heartbeats ofUnlisted(Application application) {
+            return application.membership().equals(Membership.NONE)
+                            || application.isPartial()
+                            || application.observed().whyIncomplete().isPresent()
+                    ? NONE
+                    : only(Records.word(MemberState.GONE));
+        }
+    }
+
+    /**
+     * What a member reports in its metrics.
+     *
+     * @param state the state of its stream thread
+     */
+    public record Reported(
+            @Nullable String state,
+            @Nullable Double busy,
+            @Nullable Double recordsPerSecond) {
+
+        static final Reported NONE = new Reported(null, null, null);
+
+        static Reported of(Application application, Optional<StreamThread> thread, List<String> active) {
+            OptionalDouble busy = thread.map(StreamThread::busy).orElse(OptionalDouble.empty());
+            return new Reported(
+                    thread.flatMap(StreamThread::state).map(Records::word).orElse(null),
+                    busy.isPresent() ? Math.round(100 * busy.getAsDouble()) / 100.0 : null,
+                    Numbers.rounded(application.rate(
+                            flow -> flow.direction() == Direction.CONSUMED && active.contains(flow.task()))));
+        }
+    }
+
+    /** Returns the state of this member, or an empty text if it runs or has no state. Older proxies send none. */
+    public String unusualState() {
+        String state = Objects.toString(heartbeats.memberState(), "");
+        return state.equals("running") ? "" : state;
+    }
 
     /** Returns the members of an application, sorted by instance and thread. */
     static List<MemberDetails> all(Application application) {
@@ -87,51 +148,34 @@ public record MemberDetails(
         String clientId = member.map(Member::clientId)
                 .or(() -> thread.map(StreamThread::clientId))
                 .orElse("");
-        Optional<Tasks> tasks = member.flatMap(Member::tasks);
-        OptionalDouble busy = thread.map(StreamThread::busy).orElse(OptionalDouble.empty());
         return new MemberDetails(
                 id,
                 member.map(Member::instance).orElseGet(() -> Member.instance(clientId)),
                 member.flatMap(Member::processId).orElse(null),
                 clientId,
-                member.map(Member::address).orElse(null),
-                member.flatMap(Member::instanceId).orElse(null),
-                member.flatMap(Member::endpoint).orElse(null),
                 Numbers.boxed(Member.thread(clientId)),
-                thread.flatMap(StreamThread::state).map(Records::word).orElse(null),
-                busy.isPresent() ? Math.round(100 * busy.getAsDouble()) / 100.0 : null,
                 Stream.of(member.map(Member::lastSeen), thread.map(StreamThread::reportedAt))
                         .flatMap(Optional::stream)
                         .max(Comparator.naturalOrder())
                         .orElse(null),
-                tasks.map(Tasks::active).orElse(active),
-                tasks.map(Tasks::standby).orElse(null),
-                tasks.map(Tasks::warmup).orElse(null),
-                member.flatMap(Member::partitions).map(Partitions::names).orElse(null),
-                Numbers.rounded(application.rate(
-                        flow -> flow.direction() == Direction.CONSUMED && active.contains(flow.task()))),
+                member.flatMap(Member::tasks).map(Tasks::active).orElse(active),
+                member.map(listed -> Heartbeats.of(application, listed))
+                        .orElseGet(() -> Heartbeats.ofUnlisted(application)),
+                Reported.of(application, thread, active),
                 null);
     }
 
     private static MemberDetails waiting(Deployment.NewMember member) {
-        String clientId = member.clientId();
         return new MemberDetails(
                 member.memberId(),
                 member.instance(),
                 member.processId(),
-                clientId,
-                null,
-                null,
-                null,
-                Numbers.boxed(Member.thread(clientId)),
-                null,
-                null,
+                member.clientId(),
+                Numbers.boxed(Member.thread(member.clientId())),
                 null,
                 List.of(),
-                null,
-                null,
-                null,
-                null,
+                Heartbeats.NONE,
+                Reported.NONE,
                 member.since());
     }
 }

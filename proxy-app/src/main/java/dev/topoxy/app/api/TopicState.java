@@ -2,6 +2,8 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.Figures;
 import dev.topoxy.filters.application.PartitionOffsets;
@@ -46,6 +48,53 @@ public record TopicState(
             long lag,
             @Nullable String task,
             String member,
+            @JsonUnwrapped Condition condition,
+            @JsonUnwrapped Progress progress) {
+
+        static PartitionLag of(Application application, PartitionOffsets offsets) {
+            return new PartitionLag(
+                    offsets.partition(),
+                    offsets.lag().orElseThrow(),
+                    application.taskOf(offsets.topic(), offsets.partition()).orElse(null),
+                    offsets.member().orElse(""),
+                    Condition.of(offsets),
+                    Progress.of(offsets));
+        }
+
+        static PartitionLag of(Application application, Lag reported) {
+            return new PartitionLag(
+                    reported.partition(),
+                    reported.records(),
+                    application.taskOf(reported.topic(), reported.partition()).orElse(null),
+                    reported.memberId(),
+                    Condition.NONE,
+                    Progress.NONE);
+        }
+    }
+
+    /**
+     * The state of a partition. One that is only known from the metrics of clients has none.
+     *
+     * @param whyUnknown why the state or the lag is unknown
+     */
+    public record Condition(
+            @Nullable String state, @Nullable String whyUnknown) {
+
+        static final Condition NONE = new Condition(null, null);
+
+        static Condition of(PartitionOffsets offsets) {
+            return new Condition(
+                    Records.word(offsets.state()), offsets.whyUnknown().orElse(null));
+        }
+
+        /** Returns whether there is a state other than "current". Older proxies send none. */
+        public boolean needsMention() {
+            return state != null && !state.isEmpty() && !state.equals("current");
+        }
+    }
+
+    /** What the offsets of a partition show besides its lag. */
+    public record Progress(
             @Nullable Long lagMs,
             @Nullable Long eventDelayMs,
             @Nullable Double inPerSecond,
@@ -56,13 +105,11 @@ public record TopicState(
             @Nullable Long lastStable,
             @Nullable Long end) {
 
-        static PartitionLag of(Application application, PartitionOffsets offsets) {
+        static final Progress NONE = new Progress(null, null, null, null, null, null, null, null, null);
+
+        static Progress of(PartitionOffsets offsets) {
             Optional<Log> log = offsets.log();
-            return new PartitionLag(
-                    offsets.partition(),
-                    offsets.lag().orElseThrow(),
-                    application.taskOf(offsets.topic(), offsets.partition()).orElse(null),
-                    offsets.member().orElse(""),
+            return new Progress(
                     Numbers.millis(offsets.backlog().map(Backlog::age)),
                     Numbers.millis(offsets.eventDelay()),
                     Numbers.rounded(offsets.consumedPerSecond()),
@@ -73,31 +120,13 @@ public record TopicState(
                     log.map(known -> Numbers.boxed(known.lastStable())).orElse(null),
                     log.map(Log::end).orElse(null));
         }
-
-        static PartitionLag of(Application application, Lag reported) {
-            String task =
-                    application.taskOf(reported.topic(), reported.partition()).orElse(null);
-            return new PartitionLag(
-                    reported.partition(),
-                    reported.records(),
-                    task,
-                    reported.memberId(),
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null);
-        }
     }
 
     /** A partition whose lag is unknown, with the offsets that were known last. */
-    record UnknownPartition(
+    public record UnknownPartition(
             int partition,
             String member,
+            @JsonUnwrapped Condition condition,
             @Nullable Long committed,
             @Nullable Instant committedSince,
             @Nullable Long end,
@@ -108,6 +137,7 @@ public record TopicState(
             return new UnknownPartition(
                     offsets.partition(),
                     offsets.member().orElse(""),
+                    Condition.of(offsets),
                     offsets.commit().map(Commit::offset).orElse(null),
                     Numbers.seconds(offsets.commit().map(Commit::since)),
                     offsets.log().map(Log::end).orElse(null),

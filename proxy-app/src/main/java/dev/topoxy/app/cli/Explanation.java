@@ -4,9 +4,11 @@ import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.UnknownLag;
+import dev.topoxy.app.api.MemberDetails;
 import dev.topoxy.app.api.TimelineReport;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TopicState;
+import dev.topoxy.app.api.TopicState.Condition;
 import dev.topoxy.app.api.TopicState.PartitionLag;
 import dev.topoxy.filters.application.HumanReadable;
 import java.time.Duration;
@@ -17,8 +19,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Explanation {
 
     private static final int WIDTH = 100;
-    private static final int MAX_PARTITIONS = 5;
+    private static final int MAX_LISTED = 5;
     private static final String INDENT = "  ";
     private static final String EVENT_INDENT = " ".repeat("  00:00:00  ".length());
     private static final Pattern PROMPT = Pattern.compile("^([\\s\\p{Z}]*)\\$");
@@ -57,8 +62,11 @@ final class Explanation {
         text.lines.add("Status: "
                 + details.map(known -> known.summary().statusText()).orElse("unknown, no client uses the proxy"));
         details.ifPresent(known -> {
+            String whyUnknown = Objects.toString(known.summary().whyUnknown(), "");
+            text.paragraph(INDENT, known.shortages().contains(whyUnknown) ? "" : whyUnknown);
             known.shortages().forEach(shortage -> text.paragraph("", shortage));
             text.problems(known.summary().problems());
+            text.members(known.members());
             text.lag(known);
         });
         text.events();
@@ -82,7 +90,35 @@ final class Explanation {
             if (!isEmpty(problem.command())) {
                 lines.add(INDENT + "$ " + problem.command());
             }
+            lines.add(INDENT + "See docs/problems.md#" + problem.kind());
         }
+    }
+
+    /** Lists the members that do not run. */
+    private void members(List<MemberDetails> members) {
+        List<MemberDetails> unusual = members.stream()
+                .filter(member -> !member.unusualState().isEmpty())
+                .toList();
+        if (unusual.isEmpty()) {
+            return;
+        }
+        lines.add("");
+        lines.add("Members: "
+                + counts(members.stream()
+                        .map(member -> Objects.toString(member.heartbeats().memberState(), ""))
+                        .filter(state -> !state.isEmpty())
+                        .collect(Collectors.groupingBy(state -> state, TreeMap::new, Collectors.counting()))));
+        unusual.stream()
+                .limit(MAX_LISTED)
+                .forEach(member -> lines.add(
+                        INDENT + member.instance() + (member.thread() == null ? "" : ", thread " + member.thread())
+                                + ": " + member.unusualState()));
+    }
+
+    private static String counts(Map<String, ? extends Number> byState) {
+        return byState.entrySet().stream()
+                .map(each -> each.getValue() + " " + each.getKey())
+                .collect(Collectors.joining(", "));
     }
 
     private void lag(ApplicationDetails details) {
@@ -94,31 +130,58 @@ final class Explanation {
             Instant since = unknown.since();
             paragraph(INDENT, (since == null ? "" : "Unknown since " + time(since) + ". ") + unknown.reason());
         }
+        if (!Set.of("current").containsAll(application.partitionStates().keySet())) {
+            paragraph(INDENT, "Partitions: " + counts(application.partitionStates()));
+        }
         for (TopicState topic : details.topics()) {
             if (!topic.partitions().isEmpty() || !topic.unknownPartitions().isEmpty()) {
                 lines.add(INDENT + topic.topic() + ": " + behind(topic.lag(), topic.lagMs(), topic.estimates()));
-                topic.partitions().stream()
-                        .filter(partition -> records(partition) > 0)
-                        .sorted(Comparator.comparingLong(Explanation::records).reversed())
-                        .limit(MAX_PARTITIONS)
-                        .forEach(partition -> lines.add(INDENT + INDENT + partition(partition, topic, details)));
+                partitions(topic, details);
             }
         }
     }
 
-    private static long records(PartitionLag partition) {
-        return Objects.requireNonNullElse(partition.lag(), 0L);
+    /** Lists the partitions that are not current, and then those with the most lag. */
+    private void partitions(TopicState topic, ApplicationDetails details) {
+        topic.partitions().stream()
+                .filter(partition ->
+                        partition.lag() > 0 || partition.condition().needsMention())
+                .sorted(Comparator.comparing((PartitionLag partition) ->
+                                partition.condition().needsMention())
+                        .thenComparingLong(PartitionLag::lag)
+                        .reversed())
+                .limit(MAX_LISTED)
+                .forEach(partition -> {
+                    Long committed = partition.progress().committed();
+                    lines.add(heading(partition.partition(), partition.condition())
+                            + behind(partition.lag(), partition.progress().lagMs(), topic.estimates())
+                            + (committed == null ? "" : ", committed offset " + committed)
+                            + owner(partition.member(), details));
+                    paragraph(
+                            INDENT.repeat(3),
+                            Objects.toString(partition.condition().whyUnknown(), ""));
+                });
+        // The reason for an unknown lag stands above, for all partitions.
+        topic.unknownPartitions().stream()
+                .filter(partition -> partition.condition().needsMention())
+                .sorted(Comparator.comparing(
+                        partition -> "unknown".equals(partition.condition().state())))
+                .limit(MAX_LISTED)
+                .forEach(partition -> lines.add(heading(partition.partition(), partition.condition()) + "lag unknown"
+                        + owner(partition.member(), details)));
     }
 
-    private static String partition(PartitionLag partition, TopicState topic, ApplicationDetails details) {
-        return "partition " + partition.partition() + ": "
-                + behind(partition.lag(), partition.lagMs(), topic.estimates())
-                + (partition.committed() == null ? "" : ", committed offset " + partition.committed())
-                + details.members().stream()
-                        .filter(member -> member.member().equals(partition.member()))
-                        .map(member -> ", on " + member.instance())
-                        .findFirst()
-                        .orElse("");
+    private static String heading(int partition, Condition condition) {
+        return INDENT + INDENT + "partition " + partition
+                + (condition.needsMention() ? " (" + condition.state() + ")" : "") + ": ";
+    }
+
+    private static String owner(String memberId, ApplicationDetails details) {
+        return details.members().stream()
+                .filter(member -> member.member().equals(memberId))
+                .map(member -> ", on " + member.instance())
+                .findFirst()
+                .orElse("");
     }
 
     private static String behind(@Nullable Long records, @Nullable Long millis, List<String> estimates) {

@@ -104,11 +104,15 @@ final class TopScreen {
         return application.lagUnknown() == null ? count(application, "lag", application.lag()) : "?";
     }
 
-    /** Returns why numbers are missing, or an empty text. */
+    /** Returns why numbers or the status are unknown, or an empty text. */
     private static String note(ApplicationSummary application) {
         ApplicationSummary.UnknownLag unknown = application.lagUnknown();
         if (application.stopped()) {
             return "Stopped";
+        }
+        String whyUnknown = Objects.toString(application.whyUnknown(), "");
+        if (unknown == null && !whyUnknown.isEmpty()) {
+            return whyUnknown;
         }
         if (unknown == null) {
             return application.lag() == null ? Objects.toString(application.noMetrics(), "") : "";
@@ -154,12 +158,13 @@ final class TopScreen {
         int nameWidth = nameWidth(details.members().stream().map(MemberDetails::instance), width);
         lines.add(MEMBER_ROW.formatted(column("INSTANCE", nameWidth), "THREAD", "BUSY", "ACTIVE TASKS"));
         for (MemberDetails member : details.members()) {
-            Double busy = member.busy();
+            Double busy = member.reported().busy();
             lines.add(MEMBER_ROW.formatted(
                     column(member.instance(), nameWidth),
                     Objects.toString(member.thread(), "-"),
                     busy == null ? "-" : Math.round(100 * busy) + " %",
-                    String.join(" ", member.active())));
+                    (member.unusualState().isEmpty() ? "" : "(" + member.unusualState() + ") ")
+                            + String.join(" ", member.active())));
         }
         if (!details.rebalances().isEmpty()) {
             lines.add("");

@@ -6,12 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code topoxy explain} against a real admin server. */
@@ -52,6 +63,7 @@ class ExplainCommandTest extends AbstractApiTest {
                         "\nStatus: critical\n",
                         "\nProblem: The new version was rejected\n",
                         "(2 min). Store",
+                        "\n  See docs/problems.md#deployment_refused\n",
                         "\nLag: ",
                         "\nEvents since ",
                         "The new version was rejected",
@@ -73,6 +85,41 @@ class ExplainCommandTest extends AbstractApiTest {
         OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
         String path = "/api/v1/clusters/{cluster}/applications/{application}/timeline";
         api.check(both.path("timeline"), api.schema(path, "application/json"), path);
+    }
+
+    @Test
+    void the_response_has_the_states_and_the_reason_for_an_unknown_status() throws Exception {
+        Instant now = ReportedMetrics.NOW;
+        List<Member> members = List.of(
+                Member.builder("m1", "a", "10.0.0.1", now).build(),
+                Member.builder("m2", "b", "10.0.0.2", now.minusSeconds(40)).build());
+        Application orders = Application.builder("orders", now)
+                .membership(new Membership(members, List.of(), OptionalInt.empty()))
+                .offsets(Offsets.group(
+                        Offsets.partition("in", 0, 5, 5, now, now),
+                        PartitionOffsets.builder(new TopicPartition("in", 1), PartitionState.UNATTENDED)
+                                .build(),
+                        PartitionOffsets.builder(new TopicPartition("in", 2), PartitionState.UNKNOWN)
+                                .whyUnknown(Optional.of("Topoxy may not ask."))
+                                .build()))
+                .build();
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+
+        Records.write(ApplicationDetails.of(applications.orElseThrow(), orders, now, List.of()), written);
+
+        JsonNode response = MAPPER.readTree(written.toByteArray());
+        assertThat(response.path("status").asText()).isEqualTo("unknown");
+        assertThat(response.path("whyUnknown").asText())
+                .isEqualTo("Not all partitions are current: in-1 is unattended; in-2 is unknown. Topoxy may not ask.");
+        assertThat(response.path("partitionStates")).hasToString("{\"current\":1,\"unattended\":1,\"unknown\":1}");
+        assertThat(response.path("members").findValuesAsText("memberState")).containsExactly("running", "silent");
+        assertThat(response.path("topics").findValuesAsText("state"))
+                .containsExactly("current", "unattended", "unknown");
+        assertThat(response.at("/topics/0/unknownPartitions/1/whyUnknown").asText())
+                .isEqualTo("Topoxy may not ask.");
+        OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
+        String path = "/api/v1/clusters/{cluster}/applications/{application}";
+        api.check(response, api.schema(path, "application/json"), path);
     }
 
     @Test

@@ -2,12 +2,16 @@ package dev.topoxy.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.TimelineReport;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TimelineReport.Lag;
+import dev.topoxy.app.json.Records;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,5 +30,60 @@ class ExplanationTest {
                 .anyMatch(line -> line.contains("$ reboot"))
                 .filteredOn(line -> line.startsWith("$"))
                 .containsExactly("$ true");
+    }
+
+    private static String explain(String response) throws IOException {
+        Instant now = Instant.EPOCH;
+        return Explanation.of(
+                "main",
+                Optional.of(Records.read(Records.parse(response.replace('\'', '"')), ApplicationDetails.class)),
+                new TimelineReport("shop", now, now, true, null, new Lag(0, List.of()), List.of()));
+    }
+
+    @Test
+    void members_and_partitions_that_need_attention_are_listed_with_their_states() throws IOException {
+        String text = explain("""
+                {'status':'unknown','whyUnknown':'Not all partitions are current.',
+                 'partitionStates':{'current':1,'unattended':2},
+                 'members':[{'member':'a','instance':'shop-0','thread':1,'memberState':'running'},
+                            {'member':'b','instance':'shop-1','thread':2,'memberState':'silent'}],
+                 'topics':[{'topic':'in',
+                   'partitions':[{'partition':0,'lag':9,'member':'a','state':'current','committed':7},
+                                 {'partition':1,'lag':0,'member':'b','state':'unattended'}],
+                   'unknownPartitions':[{'partition':2,'member':'b','state':'unattended'}]}]}
+                """);
+
+        assertThat(text).contains("""
+                Status: unknown
+                  Not all partitions are current.
+
+                Members: 1 running, 1 silent
+                  shop-1, thread 2: silent
+
+                Lag: unknown
+                  Partitions: 1 current, 2 unattended
+                  in: unknown
+                    partition 1 (unattended): 0 records, on shop-1
+                    partition 0: 9 records, committed offset 7, on shop-0
+                    partition 2 (unattended): lag unknown, on shop-1
+                """);
+    }
+
+    @Test
+    void the_response_of_a_proxy_without_states_is_explained() throws IOException {
+        String text = explain("""
+                {'status':'unknown','members':[{'member':'a','instance':'shop-0','state':'starting'}],
+                 'topics':[{'topic':'in','partitions':[{'partition':0,'lag':9,'lagMs':2000,'member':'a','committed':7}],
+                            'unknownPartitions':[{'partition':1,'member':''}]}]}
+                """);
+
+        assertThat(text).contains("""
+                Status: unknown
+
+                Lag: unknown
+                  in: unknown
+                    partition 0: 9 records, 2.0 s, committed offset 7, on shop-0
+
+                """);
     }
 }

@@ -59,6 +59,20 @@ class TopScreenTest {
     }
 
     @Test
+    void an_unknown_status_has_its_reason_and_a_silent_member_its_state() throws Exception {
+        ApplicationDetails shop = json(ApplicationDetails.class, """
+                {'application':'shop','status':'unknown','whyUnknown':'All members are silent.','lag':0,
+                 'members':[{'instance':'shop-0','memberState':'silent','active':['0_0']}]}
+                """);
+
+        assertThat(TopScreen.details(shop, 80))
+                .contains("  All members are silent.")
+                .last()
+                .asString()
+                .endsWith("(silent) 0_0");
+    }
+
+    @Test
     void details_wrap_long_texts() throws Exception {
         ApplicationDetails shop = json(ApplicationDetails.class, """
             {'application':'shop','status':'warning','recordsInPerSecond':12.0,'lag':5,'tasks':{'running':1,'total':2},

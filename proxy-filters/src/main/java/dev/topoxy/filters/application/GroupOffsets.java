@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -85,6 +87,12 @@ public record GroupOffsets(
     /** Returns the partitions in one state. */
     public List<PartitionOffsets> in(PartitionState state) {
         return partitions.stream().filter(each -> each.state() == state).toList();
+    }
+
+    /** Returns the partitions of each state that occurs. */
+    public SortedMap<PartitionState, List<PartitionOffsets>> byState() {
+        return partitions.stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::state, TreeMap::new, Collectors.toList()));
     }
 
     /** Returns the records that wait. */

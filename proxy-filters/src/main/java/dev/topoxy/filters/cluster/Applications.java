@@ -8,6 +8,7 @@ import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
+import dev.topoxy.filters.diagnosis.UnknownStatus;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.timeline.ApplicationTimeline;
 import dev.topoxy.filters.traffic.RejectedClient;
@@ -160,6 +161,11 @@ public final class Applications {
             // A full share may have lost the evidence of a problem.
             case INFO -> problems.isWorking(name) && snapshots.shortage().isEmpty() ? Status.HEALTHY : Status.UNKNOWN;
         };
+    }
+
+    /** Returns why the status of an application is unknown, as sentences for the user. */
+    public String whyUnknown(Application application) {
+        return snapshots.shortage().orElseGet(() -> UnknownStatus.reason(application));
     }
 
     /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */
