@@ -153,6 +153,19 @@
     </dependencies>
 
     <build>
+        <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+            </resource>
+            <!-- The web page links to this part of the manual. -->
+            <resource>
+                <directory>../docs</directory>
+                <includes>
+                    <include>problems.md</include>
+                </includes>
+                <targetPath>dev/topoxy/page</targetPath>
+            </resource>
+        </resources>
         <plugins>
             <plugin>
                 <groupId>io.github.git-commit-id</groupId>

@@ -45,14 +45,15 @@ abstract class MembersCases extends PageCases {
                   deployment: {
                     state: 'waiting', since: '2026-01-01T00:09:00Z', oldMembers: ['a', 'b'], newMembers: ['c']},
                   members: [
-                    {member: 'a', process: '1', instance: 'shop', thread: 1, active: ['0_0']},
-                    {member: 'b', process: '2', instance: 'shop', thread: 1, active: ['0_1']},
+                    {member: 'a', process: '1', instance: 'shop', thread: 1, active: ['0_0'], memberState: 'running'},
+                    {member: 'b', process: '2', instance: 'shop', thread: 1, active: ['0_1'], memberState: 'silent'},
                     {member: 'c', process: '3', instance: 'shop', thread: 1, active: [],
                       waitingSince: '2026-01-01T00:09:00Z'},
                   ]}}
                 """;
         assertThat(rendered("views/members.js", "Members", properties))
-                .contains("2 of 3 instances do all the work", "New version, waiting since");
+                .contains("2 of 3 instances do all the work", "New version, waiting since", "Thread 1 silent")
+                .doesNotContain("Thread 1 running");
         assertThat(rendered("components/deployment.js", "Deployment", properties))
                 .contains("Old instances leave, 1 of 3");
         assertQuiet();

@@ -56,6 +56,7 @@ abstract class SummaryCases extends PageCases {
                 .until(() -> text(".leading h2").startsWith("Stopped"));
         awaitText(".topics .partition .owner", "none");
         assertThat(text(".topics .topic .lag")).matches("[1-9][\\d,]*");
+        awaitText(".topics .partition .state", "unattended");
         browser.screenshot(PICTURES.resolve("stopped.png"));
 
         browser.click(".glance header a");
@@ -63,6 +64,12 @@ abstract class SummaryCases extends PageCases {
         assertThat(text(".days")).containsSubsequence("Stopped", "joined").contains("left");
         browser.await("document.querySelector('.lag-chart .band')");
         browser.screenshot(PICTURES.resolve("stopped-timeline.png"));
+
+        open(application("archiver", ""));
+        awaitCount(1, ".leading .manual-link");
+        browser.click(".leading .manual-link");
+
+        awaitText(".manual .selected", "Start the application");
         assertQuiet();
     }
 
@@ -87,11 +94,16 @@ abstract class SummaryCases extends PageCases {
         String properties = """
             {cluster: 'prod-eu', app: {application: 'shop', problems: [], members: [], taskStates: []}, topics: [
               {topic: 'a', kind: 'input', partitions: [],
-                unknownPartitions: [{partition: 0, unknownSince: '2026-01-01T14:02:00'}]},
+                unknownPartitions: [{partition: 0, state: 'unattended', unknownSince: '2026-01-01T14:02:00'}]},
               {topic: 'b', kind: 'input', lag: 1200, estimates: ['lag'], partitions: [{partition: 0, lag: 1200}]}]}
             """;
         assertThat(rendered("components/topics.js", "Topics", properties))
-                .containsSubsequence("Partition 0unknown since 14:02", "Partition 0~about 1,200");
+                .containsSubsequence("Partition 0 unattendedunknown since 14:02", "Partition 0~about 1,200");
+        assertThat(rendered(
+                        "components/diagnosis.js",
+                        "Diagnosis",
+                        "{app: {status: 'unknown', whyUnknown: 'Cut off.', problems: []}}"))
+                .isEqualTo("Status unknownCut off.");
         assertQuiet();
     }
 

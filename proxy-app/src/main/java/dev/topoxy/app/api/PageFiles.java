@@ -27,6 +27,8 @@ final class PageFiles {
             "text/javascript; charset=utf-8",
             "json",
             AdminResponse.JSON,
+            "md",
+            "text/plain; charset=utf-8",
             "svg",
             "image/svg+xml");
 
@@ -60,6 +62,9 @@ final class PageFiles {
                 file("/", "index.html"),
                 file("/app.js", "app.js"),
                 file("/favicon.svg", "favicon.svg"),
+                file("/problems.html", "problems.html"),
+                // The build copies it from the manual.
+                file("/problems.md", "problems.md"),
                 file("/api/v1/openapi.json", "openapi.json"),
                 folder("components"),
                 folder("components/drawing"),

@@ -11,6 +11,7 @@ import {href, setParams} from '../lib/router.js';
 import {unknownSince} from './amount.js';
 import {Chart} from './chart.js';
 import {Icon} from './icons.js';
+import {State} from './state.js';
 import {Name, Sentence} from './text.js';
 
 const HISTORY_MINUTES = 30;
@@ -78,12 +79,12 @@ function Partitions({partitions, troubled, app, cluster}) {
       <thead><tr><th><span class="visually-hidden">Partition</span></th><th class="number">Behind</th><td />
         <th>Instance / thread</th></tr></thead>
       <tbody>
-        ${partitions.map(({partition, lag, member}) => {
+        ${partitions.map(({partition, lag, member, state, whyUnknown}) => {
           const hot = troubled && lag > 1000 && lag > 2 * average;
           const owner = app.members.find(each => each.member === member);
           return html`
             <tr key=${partition} class=${hot ? 'hot' : ''}>
-              <td>${partition}</td>
+              <td>${partition}<${State} of=${state} why=${whyUnknown} /></td>
               <td class="number">${lag === undefined ? '?' : amount(lag)}</td>
               <td class="bar"><i style=${{width: Math.max(2, (lag ?? 0) / most * 56) + 'px'}} /></td>
               <td>${owner && html`<a

@@ -15,6 +15,10 @@ function Since({problem: {kind, since}, now}) {
   return html`<span class="since number">since ${clock(since)}${kind !== 'stopped' && ` · ${age(now - Date.parse(since))}`}</span>`;
 }
 
+function ManualLink({problem: {kind}}) {
+  return html`<a class="link manual-link" href=${'problems.html#' + encodeURIComponent(kind)}>About this problem</a>`;
+}
+
 function Leading({problem, app, cluster, now}) {
   const place = placeOf(problem, app);
   return html`
@@ -30,6 +34,7 @@ function Leading({problem, app, cluster, now}) {
         <footer>
           <a class="link" href=${href({cluster, application: app.application, ...place})}>
             ${LINKS[place.tab]} <${Icon} name="chevronRight" /></a>
+          <${ManualLink} problem=${problem} />
           ${problem.affects !== undefined && html`
             <span>Delays ${problem.affects.map((name, i) => html`${i > 0 && ', '}<a class="link"
                 href=${href({cluster, application: name})}><${Name} of=${name} length=${40} /></a>`)}</span>`}
@@ -49,7 +54,7 @@ function Others({title, problems, app, now}) {
             <div>
               <p><b><${Sentence} text=${problemTitle({...problem, effect: false}, app)} /></b>${' '}
                 <${Since} problem=${problem} now=${now} /></p>
-              <p><${Sentence} text=${problem.text} /></p>
+              <p><${Sentence} text=${problem.text} /> <${ManualLink} problem=${problem} /></p>
               ${!problem.effect && problem.command !== undefined && html`<${Command} text=${problem.command} />`}
             </div>
           </li>`)}
@@ -57,17 +62,14 @@ function Others({title, problems, app, now}) {
     </div>`;
 }
 
-function withoutProblem({status, stopped, instances, lag}) {
+function withoutProblem({status, whyUnknown, stopped, lag}) {
   if (status === 'healthy') {
     return ['Healthy', lag === 0 ? 'No records wait.' : 'Records are being processed.'];
   }
   if (stopped) {
     return ['Stopped', 'No instance is running.' + (lag === 0 ? ' No records wait.' : '')];
   }
-  if (instances.seen === 0) {
-    return ['Not running', 'No instance uses this proxy.' + (lag === 0 ? ' No records wait.' : '')];
-  }
-  return ['No problem is known', 'Nothing shows yet that records are processed, or that none wait.'];
+  return ['Status unknown', whyUnknown];
 }
 
 /** The state of an application: its leading problem with the fix, then the effects, then other problems. */
@@ -78,7 +80,7 @@ export function Diagnosis({app, cluster}) {
     const [title, text] = withoutProblem(app);
     return html`
       <section class="card diagnosis calm" aria-label="Status">
-        <${Mark} state=${app.status} decorative /><h2>${title}</h2><p>${text}</p>
+        <${Mark} state=${app.status} decorative /><h2>${title}</h2><p><${Sentence} text=${text} /></p>
       </section>`;
   }
   return html`

@@ -4,6 +4,7 @@ import {threadName} from '../lib/members.js';
 import {href} from '../lib/router.js';
 import {Estimate, Missing, unknownSince} from './amount.js';
 import {Icon} from './icons.js';
+import {isUnusual, State, WorstState} from './state.js';
 import {Name} from './text.js';
 
 /** Topics start expanded while their partitions fit into this many rows. */
@@ -44,7 +45,7 @@ function Owner({partition, app, cluster}) {
 function Partition({partition, topic, scale, tone, app, cluster}) {
   return html`
     <tr class="partition ${tone}">
-      <th scope="row">Partition ${partition.partition}</th>
+      <th scope="row">Partition ${partition.partition}<${State} of=${partition.state} why=${partition.whyUnknown} /></th>
       <${Lag} of=${partition} topic=${topic} since=${partition.unknownSince}>
         <i style=${{width: 100 * partition.lag / scale + '%'}} />
       </${Lag}>
@@ -62,7 +63,8 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
   const partitions = partitionsOf(topic);
   const problems = app.problems.filter(problem => problem.topic === topic.topic && problem.severity !== 'info');
   const toneOf = number => problems.find(({partition}) => partition === number)?.severity ?? '';
-  const urgent = partitions.toSorted((a, b) => toneOf(b.partition).length - toneOf(a.partition).length || (b.lag ?? 0) - (a.lag ?? 0));
+  const urgent = partitions.toSorted((a, b) => toneOf(b.partition).length - toneOf(a.partition).length
+    || isUnusual(b) - isUnusual(a) || (b.lag ?? 0) - (a.lag ?? 0));
   const shown = all ? partitions : partitions.filter(each => urgent.indexOf(each) < PARTITIONS_SHOWN);
   const name = html`<${Name} of=${topic.topic.replace(topic.kind === 'internal' ? app.application + '-' : '', '')} />`;
   return html`
@@ -71,7 +73,8 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
         <th scope="rowgroup">
           ${partitions.length === 0 ? html`<span>${name}</span>` : html`
             <button type="button" aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>
-              <${Icon} name=${open ? 'chevronDown' : 'chevronRight'} />${name}</button>`}
+              <${Icon} name=${open ? 'chevronDown' : 'chevronRight'} />${name}
+              ${!open && html`<${WorstState} partitions=${partitions} />`}</button>`}
         </th>
         <${Lag} of=${topic} topic=${topic} since=${topic.unknownPartitions?.find(each => each.unknownSince)?.unknownSince}>
           ${!open && html`<span class="bars">${partitions.slice(0, MAX_BARS).map(({lag}) => html`
@@ -89,7 +92,7 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
             tone=${toneOf(partition.partition)} app=${app} cluster=${cluster} />`)}
       ${open && shown.length < partitions.length && html`
         <tr class="partition"><td colspan="8"><button class="link" type="button" onClick=${() => setAll(true)}>
-          Show ${partitions.length - shown.length} more with less lag</button></td></tr>`}
+          Show ${partitions.length - shown.length} more</button></td></tr>`}
     </tbody>`;
 }
 

@@ -7,6 +7,7 @@ import {LiveNumbers} from '../lib/numbers.js';
 import {setParams} from '../lib/router.js';
 import {Icon, Mark} from '../components/icons.js';
 import {Main} from '../components/main.js';
+import {State} from '../components/state.js';
 import {Task} from '../components/task.js';
 import {Name, Sentence} from '../components/text.js';
 import {Timeline} from '../components/timeline.js';
@@ -76,11 +77,11 @@ function Busy({ratio}) {
         style=${{'--ratio': percent(ratio).replace('\u00a0', '')}}><i />${percent(ratio)}</span>`;
 }
 
-function InstanceName({name, threads}) {
+function InstanceName({name, threads, children}) {
   const {address, version} = threads[0];
   return html`
     <th class="instance" scope="rowgroup" rowspan=${threads.length}>
-      <b><${Name} of=${name} length=${60} /></b>
+      <b><${Name} of=${name} length=${60} />${children}</b>
       ${address !== undefined && !name.includes(address) && html`<small class="number">${readable(address, 60)}</small>`}
       ${version !== undefined && html`<small>Version ${version}</small>`}
     </th>`;
@@ -110,7 +111,8 @@ function Instance({name, threads, cluster, app, states, selected}) {
       ${threads.map((member, i) => html`
         <tr key=${member.member} class=${member.member === selected ? 'selected' : ''}>
           ${i === 0 && html`<${InstanceName} name=${name} threads=${threads} />`}
-          <td class="thread">${member.thread === undefined ? '' : 'Thread ' + member.thread}</td>
+          <td class="thread">${member.thread === undefined ? '' : 'Thread ' + member.thread}<${State}
+              of=${member.memberState} /></td>
           <td><${Busy} ratio=${member.busy} /></td>
           <td class="number">${member.recordsPerSecond !== undefined && amount(member.recordsPerSecond)}</td>
           <${Tasks} cluster=${cluster} app=${app} ids=${member.active} kind="active" states=${states} />
@@ -168,7 +170,8 @@ function Consumers({instances, selected}) {
           <tbody key=${id}>
             ${threads.map((member, i) => html`
               <tr key=${member.member} class=${member.member === selected ? 'selected' : ''}>
-                ${i === 0 && html`<${InstanceName} name=${name} threads=${threads} />`}
+                ${i === 0 && html`
+                  <${InstanceName} name=${name} threads=${threads}><${State} of=${member.memberState} /></${InstanceName}>`}
                 <td><${Partitions} partitions=${member.partitions} /></td>
               </tr>`)}
           </tbody>`)}

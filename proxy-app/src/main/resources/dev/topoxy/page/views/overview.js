@@ -172,7 +172,8 @@ function Row({cluster, app, cause, now}) {
   return html`
     <tr>
       <th scope="row">
-        <a href=${href({cluster, application: app.application})}><${Mark} state=${app.status} />
+        <a href=${href({cluster, application: app.application})} title=${app.whyUnknown && readable(app.whyUnknown, 2000)}>
+          <${Mark} state=${app.status} />
           <${Name} of=${app.application} />${app.kind === 'consumer' && html`<small>consumer</small>`}${
             app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}${
             app.stopped && html`<small>stopped</small>`}</a>
