@@ -105,7 +105,7 @@ class ExplainCommandTest extends AbstractApiTest {
                 .build();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-        Records.write(ApplicationDetails.of(applications.orElseThrow(), orders, now, List.of()), written);
+        Records.write(ApplicationDetails.of(model.applications(), orders, now, List.of()), written);
 
         JsonNode response = MAPPER.readTree(written.toByteArray());
         assertThat(response.path("status").asText()).isEqualTo("unknown");
