@@ -1,5 +1,6 @@
 package dev.topoxy.app.api;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Dot;
 import dev.topoxy.app.drawing.Drawing;
@@ -27,7 +28,7 @@ final class Drawings {
 
     /** Lets the cache use an eighth of the share. A layout, of which one runs at a time, may use twice its size. */
     Drawings(HeapShare share) {
-        cache = new BoundedMap<>(share.part(8));
+        cache = new BoundedMap<>(share.part(HeapPart.DRAWINGS));
         maxNodes = (int) (2 * share.capacity() / BYTES_PER_NODE);
     }
 

@@ -5,8 +5,9 @@ import dev.topoxy.filters.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take half of it. The other half is for the program, for garbage, and for
- * what is bounded by a number of threads and the size of their input.
+ * The division of the heap. All shares together take 55 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
+ * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
+ * input.
  *
  * @param connections connections with their filters and pending requests
  * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions
@@ -42,7 +43,7 @@ public record Heap(
                 new HeapShare("observers", percent, "Large requests are relayed, but not observed"),
                 new HeapShare(
                         "groups",
-                        (viewer ? 22 : 5) * percent,
+                        (viewer ? 27 : 10) * percent,
                         "Groups and members may be missing until their next heartbeat"),
                 new HeapShare("store", 6 * percent, "Descriptions of new groups are rejected"),
                 new HeapShare("telemetry", (viewer ? 13 : 4) * percent, "The metrics of some clients are missing"),

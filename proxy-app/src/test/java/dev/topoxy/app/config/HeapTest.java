@@ -3,10 +3,15 @@ package dev.topoxy.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.ConnectionMemory;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.fleet.Mode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,11 +32,28 @@ class HeapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {61, 512, 65_536})
-    void the_shares_take_at_most_half_of_the_heap(long mebibytes) {
-        assertThat(Heap.of(mebibytes * MIB).shares().stream()
-                        .mapToLong(HeapShare::capacity)
-                        .sum())
-                .isLessThanOrEqualTo(mebibytes * MIB / 2);
+    void the_shares_take_at_most_55_percent_of_the_heap(long mebibytes) {
+        for (Mode mode : Mode.values()) {
+            assertThat(Heap.of(mebibytes * MIB, mode).shares().stream()
+                            .mapToLong(HeapShare::capacity)
+                            .sum())
+                    .isLessThanOrEqualTo(mebibytes * MIB * 55 / 100);
+        }
+    }
+
+    @Test
+    void the_parts_of_each_share_and_of_each_part_add_up_to_at_most_all_of_it() {
+        Map<String, Integer> percents = Stream.of(HeapPart.values())
+                .collect(Collectors.groupingBy(HeapPart::whole, Collectors.summingInt(HeapPart::percent)));
+
+        assertThat(percents)
+                .allSatisfy((whole, sum) -> assertThat(sum).as(whole).isBetween(1, 100));
+        assertThat(percents.keySet())
+                .isSubsetOf(Stream.concat(
+                                Heap.of(MIB).shares().stream().map(HeapShare::name),
+                                Stream.of(HeapPart.values())
+                                        .map(part -> part.name().toLowerCase(Locale.ROOT)))
+                        .toList());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class BoundedMap<K, V> {
 
     /** Size of the objects that the map creates for each entry. */
     private static final int BYTES_PER_ENTRY = 112;
+
+    /** An entry that has not been used for this time decides nothing any more, so its eviction is not reported. */
+    private static final long STALE_NANOS = Duration.ofMinutes(15).toNanos();
 
     private static final class Entry<V> {
         private final V value;
@@ -141,13 +145,22 @@ public final class BoundedMap<K, V> {
 
     /** Adds or replaces an entry if that needs no eviction. Otherwise reports a rejection, and changes nothing. */
     public boolean tryPut(K key, V value) {
+        return tryPut(key, value, share::tryAcquire);
+    }
+
+    /** Like {@link #tryPut}, but reports nothing. For owners that free memory and retry. */
+    public boolean tryPutQuietly(K key, V value) {
+        return tryPut(key, value, share::tryAcquireQuietly);
+    }
+
+    private boolean tryPut(K key, V value, LongPredicate acquire) {
         long bytes = sizeOf(key, value);
         synchronized (evictionGroup) {
             dropExpired();
             releaseCollected();
             Entry<V> known = entries.get(key);
             long more = bytes - (known == null ? 0 : known.bytes);
-            if (!share.tryAcquire(more)) {
+            if (!acquire.test(more)) {
                 return false;
             }
             entries.remove(key);
@@ -173,10 +186,11 @@ public final class BoundedMap<K, V> {
         entries.put(key, entry);
     }
 
-    /** Evicts entries until the memory can be acquired. Returns false if that is impossible. */
+    /** Evicts entries until the memory can be acquired. Returns false if that is impossible. Reports any loss once. */
     private boolean makeRoom(long bytes) {
-        share.reject(bytes);
-        while (bytes <= share.capacity()) {
+        boolean isLoss = false;
+        boolean fits = false;
+        while (!fits && bytes <= share.capacity()) {
             BoundedMap<?, ?> next = this;
             for (MapReference other : evictionGroup.members) {
                 BoundedMap<?, ?> each = other.get();
@@ -185,14 +199,19 @@ public final class BoundedMap<K, V> {
                 }
             }
             if (next.entries.isEmpty()) {
-                return false;
+                break;
+            }
+            if (!isLoss && next.nanoTime.getAsLong() - next.eldest().usedNanos < STALE_NANOS) {
+                isLoss = true;
+                share.reject(bytes);
             }
             next.removeEldest();
-            if (share.tryAcquireQuietly(bytes)) {
-                return true;
-            }
+            fits = share.tryAcquireQuietly(bytes);
         }
-        return false;
+        if (!fits && !isLoss) {
+            share.reject(bytes);
+        }
+        return fits;
     }
 
     private void releaseCollected() {

@@ -1,8 +1,11 @@
 package dev.topoxy.core.limit;
 
+import dev.topoxy.core.limit.HeapPart.Loss;
 import dev.topoxy.core.log.RateLimitedLog;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +26,12 @@ public final class HeapShare {
     private final String effect;
     private final long capacity;
     private final @Nullable HeapShare whole;
+    private final Loss loss;
+    private final Map<HeapPart, HeapShare> parts = new ConcurrentSkipListMap<>();
     private final AtomicLong used = new AtomicLong();
     private final LongAdder rejections = new LongAdder();
     private final BoundedMap.EvictionGroup evictionGroup = new BoundedMap.EvictionGroup();
-    private volatile long rejectedAt;
+    private volatile long rejectedAt = System.nanoTime() - FULL_NANOS;
 
     /**
      * Creates a share.
@@ -36,10 +41,11 @@ public final class HeapShare {
      * @param effect what happens while it is full, as a sentence without the period
      */
     public HeapShare(String name, long capacity, String effect) {
-        this(name, capacity, effect, null);
+        this(name, capacity, effect, Loss.EVIDENCE, null);
     }
 
-    private HeapShare(String name, long capacity, String effect, @Nullable HeapShare whole) {
+    private HeapShare(String name, long capacity, String effect, Loss loss, @Nullable HeapShare whole) {
+        this.loss = loss;
         this.name = name;
         this.capacity = capacity;
         this.effect = effect;
@@ -57,11 +63,12 @@ public final class HeapShare {
     }
 
     /**
-     * Returns a part of this share for a cache or a queue, which is expected to fill up. Its memory counts in this share
-     * too. It reports no rejections, and its maps only evict each other's entries.
+     * Returns a part of this share, which all callers use together. Its memory counts in this share too, and its maps only
+     * evict each other's entries.
      */
-    public HeapShare part(int divisor) {
-        return new HeapShare(name, capacity / divisor, effect, this);
+    public HeapShare part(HeapPart part) {
+        return parts.computeIfAbsent(
+                part, first -> new HeapShare(name, capacity * part.percent() / 100, part.effect(), part.loss(), this));
     }
 
     /** Reserves memory. If the share has too little left, reports a rejection and returns false. */
@@ -106,28 +113,40 @@ public final class HeapShare {
         }
     }
 
-    /** Counts and logs that something of the given size did not fit. */
+    /** Counts and logs that something of the given size did not fit, unless that is harmless in this part. */
     public void reject(long bytes) {
-        if (whole != null) {
+        if (loss == Loss.HARMLESS) {
             return;
         }
         rejectedAt = System.nanoTime();
-        rejections.increment();
+        for (HeapShare each = this; each != null; each = each.whole) {
+            each.rejections.increment();
+        }
         log.warn(
-                name,
-                "The heap share for {} is full: {} of {} bytes are in use, {} more were needed. {}. Raise -Xmx.",
+                effect,
+                "The heap share for {} is full: {} of {} bytes{} are in use, {} more were needed. {}. Raise -Xmx.",
                 name,
                 used.get(),
                 capacity,
+                whole == null ? "" : " of one of its parts",
                 bytes,
                 effect);
     }
 
-    /** Returns the effect and the fix if something did not fit during the last minute. */
+    /** Returns whether something did not fit during the last minute, regardless of the parts. */
+    public boolean isFull() {
+        return System.nanoTime() - rejectedAt < FULL_NANOS;
+    }
+
+    /** Returns the effect and the fix if this share is full, or one of its parts that hold evidence. */
     public Optional<String> shortage() {
-        return rejections() > 0 && System.nanoTime() - rejectedAt < FULL_NANOS
-                ? Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.")
-                : Optional.empty();
+        if (isFull()) {
+            return Optional.of("The heap share for " + name + " is full. " + effect + ". Raise -Xmx.");
+        }
+        return parts.values().stream()
+                .filter(part -> part.loss == Loss.EVIDENCE)
+                .flatMap(part -> part.shortage().stream())
+                .findFirst();
     }
 
     /** Returns the state that all maps on this share have in common. */
@@ -149,7 +168,7 @@ public final class HeapShare {
         return used.get();
     }
 
-    /** Returns the number of rejections because the share was full. */
+    /** Returns the number of rejections because the share or one of its parts was full. */
     public long rejections() {
         return rejections.sum();
     }

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.MemberHistory.Client;
 import dev.topoxy.filters.application.MemberHistory.Rejoin;
@@ -43,7 +44,6 @@ public final class MemberLog {
     private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
     private static final int MAX_CHARS = 200;
-    private static final int SHARE_DIVISOR = 16;
 
     private final BoundedMap<String, MemberHistory> groups;
     private final Shared<MemberHistory> elsewhere;
@@ -52,7 +52,7 @@ public final class MemberLog {
 
     /** Creates a log that listens to the groups of a fleet. */
     public MemberLog(Fleet fleet, HeapShare groupsShare, ModelClock clock) {
-        this.groups = new BoundedMap<>(groupsShare.part(SHARE_DIVISOR), KEPT, clock::nanoTime);
+        this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), KEPT, clock::nanoTime);
         this.fleet = fleet;
         this.clock = clock;
         this.elsewhere = fleet.share(

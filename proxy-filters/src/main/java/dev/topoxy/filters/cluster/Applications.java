@@ -159,7 +159,10 @@ public final class Applications {
             case WARNING -> Status.WARNING;
             case RESTORING -> Status.RESTORING;
             // A full share may have lost the evidence of a problem.
-            case INFO -> problems.isWorking(name) && snapshots.shortage().isEmpty() ? Status.HEALTHY : Status.UNKNOWN;
+            case INFO ->
+                problems.isWorking(name) && snapshots.shortage().isEmpty() && snapshots.knowsMembers(name)
+                        ? Status.HEALTHY
+                        : Status.UNKNOWN;
         };
     }
 

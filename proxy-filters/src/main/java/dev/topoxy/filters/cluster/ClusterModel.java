@@ -4,6 +4,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
@@ -58,7 +59,6 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final Traffic traffic;
     private final OffsetFeature offsets;
     private final Fleet fleet;
-    private final TrafficSource seen;
     private final TopologyWatcher topologies;
     private final RollingDeployments deployments;
     private final Feature observers;
@@ -90,7 +90,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         if (setup.ownApplicationsOnly()) {
             fleet.showOwnGroupsOnly();
         }
-        seen = TrafficSource.sharing(traffic, fleet);
+        TrafficSource seen = TrafficSource.sharing(traffic, fleet);
         topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
@@ -100,12 +100,11 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 new ConsumerGroups(groups, traffic.names()::nameOf),
                 traffic,
                 offsets));
-        TrafficSource seen = TrafficSource.sharing(traffic, fleet);
         snapshots = new Snapshots(
                 newSources(),
                 fleet,
                 seen,
-                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share.part(3), clock),
+                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share.part(HeapPart.PROGRESS), clock),
                 share,
                 clock);
         diagnostician = new Diagnostician(setup.cluster(), snapshots, share, runner);

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.cluster;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
@@ -51,7 +52,7 @@ final class Snapshots {
         this.share = share;
         this.clock = clock;
         memberLog = new MemberLog(fleet, share, clock);
-        lags = new LagHistories(share.part(6), clock);
+        lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
     }
 
     ApplicationSources sources() {
@@ -119,8 +120,16 @@ final class Snapshots {
         return share.shortage();
     }
 
+    /** Returns false while members of a group may have been dropped for lack of memory. */
     boolean knowsMembers(String name) {
-        return shortage().isEmpty();
+        if (share.isFull() || share.part(HeapPart.SUMMARIES).isFull()) {
+            return false;
+        }
+        return !share.part(HeapPart.PLAIN_CONSUMERS).isFull() || isStreams(fleet.membership(name));
+    }
+
+    private static boolean isStreams(Membership membership) {
+        return !membership.equals(Membership.NONE) && !membership.isPlainConsumer();
     }
 
     /** Returns a snapshot, which is empty if nothing is known. Changes nothing. */

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.discovery;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
@@ -45,7 +46,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     private static final Duration SESSION = Duration.ofMinutes(1);
 
     /** A response may take the heap share divided by this number. It is several times larger when it is decoded. */
-    private static final int RESPONSE_DIVISOR = 4;
+    private static final int RESPONSE_DIVISOR = 8;
 
     private static final int MAX_CAUSES = 10;
 
@@ -65,7 +66,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     /**
      * Creates a discovery that does nothing until it is started.
      *
-     * @param share the heap share for groups, of which discovered ones may fill half
+     * @param share the heap share for groups, of which discovered ones may fill a part
      */
     public Discovery(
             String cluster,
@@ -79,7 +80,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         this.fleet = fleet;
         this.connector = () -> connector.open(maxResponseBytes);
         this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
-        HeapShare part = share.part(2);
+        HeapShare part = share.part(HeapPart.DISCOVERY);
         ModelClock clock = runner.clock();
         this.scan = new GroupScan(
                 new PolledOffsets(queries, part, clock::nanoTime, clock),

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.fleet;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.fleet.Summaries.Source;
@@ -62,14 +63,14 @@ public final class Fleet {
      *
      * @param groups groups whose members use this proxy
      * @param interval time between two summaries of a group, which must be similar for all proxies
-     * @param share heap share for groups, of which other proxies may fill half
+     * @param share heap share for groups, of which other proxies may fill a part
      */
     public Fleet(GroupRegistry groups, Duration interval, HeapShare share, LongSupplier nanoTime) {
         this.groups = groups;
         this.interval = interval;
-        this.share = share;
+        this.share = share.part(HeapPart.SUMMARIES);
         this.nanoTime = nanoTime;
-        summaries = new Summaries(share.part(2), nanoTime);
+        summaries = new Summaries(this.share, nanoTime);
         lastReceivedNanos = longAgo();
         lastIgnoredNanos = longAgo();
         pauses = share("pause", Pause.class, new Shared.Source<>(Set::of, this::pauseHere));

@@ -75,7 +75,8 @@ final class Summaries {
     }
 
     private boolean tryPut(Source source, Summary summary) {
-        return summaries.tryPut(source, summary) && proxiesByGroup.tryPut(source.groupId(), proxiesWith(source));
+        return summaries.tryPutQuietly(source, summary)
+                && proxiesByGroup.tryPutQuietly(source.groupId(), proxiesWith(source));
     }
 
     /** Replaces a summary, and evicts any others if necessary. */

@@ -33,7 +33,7 @@ public final class GroupRegistry implements Feature {
      * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
      * groups.
      */
-    private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 32;
+    private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 64;
 
     private final StreamsGroups streams;
     private final AcceptedMembers accepted;

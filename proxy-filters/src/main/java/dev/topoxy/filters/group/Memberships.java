@@ -1,6 +1,7 @@
 package dev.topoxy.filters.group;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Measured;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
@@ -38,9 +39,6 @@ final class Memberships {
     /** The ids of groups that are never used again. */
     static final Pattern SINGLE_USE = Pattern.compile(
             "(console|perf)-consumer-\\d+|anonymous\\.[\\p{XDigit}-]{36}|_confluent-ksql-.*transient_.*");
-
-    /** A cluster may have very many plain consumers. They get the share divided by this, so that they evict nothing else. */
-    private static final int CONSUMER_SHARE_DIVISOR = 4;
 
     /** A smaller difference between the two clocks is no jump. */
     private static final long MIN_JUMP_MS = 1_000;
@@ -111,7 +109,7 @@ final class Memberships {
 
     Memberships(HeapShare share, LongSupplier nanoTime, InstantSource clock, PauseDetector pauses) {
         this.applications = new BoundedMap<>(share, RETENTION, nanoTime);
-        this.others = new BoundedMap<>(share.part(CONSUMER_SHARE_DIVISOR), RETENTION, nanoTime);
+        this.others = new BoundedMap<>(share.part(HeapPart.PLAIN_CONSUMERS), RETENTION, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.pauses = pauses;

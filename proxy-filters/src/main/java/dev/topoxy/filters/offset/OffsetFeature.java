@@ -4,6 +4,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.ModelClock;
@@ -45,10 +46,10 @@ public final class OffsetFeature implements Feature, AutoCloseable {
         ModelClock clock = runner.clock();
         LongSupplier nanoTime = clock::nanoTime;
         // Stopped groups stay for days, and must not displace members.
-        HeapShare part = share.part(3);
+        HeapShare part = share.part(HeapPart.OFFSETS);
         tracker = new OffsetTracker(part, queries::whyUnavailable, nanoTime, clock);
-        pending = new PendingCommits(part.part(4), nanoTime);
-        early = new EarlyFetches(part.part(8), nanoTime);
+        pending = new PendingCommits(part.part(HeapPart.PENDING_COMMITS), nanoTime);
+        early = new EarlyFetches(part.part(HeapPart.EARLY_FETCHES), nanoTime);
     }
 
     public OffsetTracker tracker() {

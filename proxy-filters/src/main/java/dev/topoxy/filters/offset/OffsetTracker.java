@@ -33,7 +33,7 @@ public final class OffsetTracker {
     private static final Duration DELETION_KNOWN = Duration.ofHours(2);
 
     /** Enough for a partition that is read, and for one that is written. */
-    private static final int SHARE_BYTES_PER_PARTITION = 1_500;
+    private static final int SHARE_BYTES_PER_PARTITION = 1_000;
 
     private static final int MAX_GROUP_ID_CHARS = 320;
 

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.telemetry;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -66,7 +67,7 @@ final class OtlpForwarder implements AutoCloseable {
         this.collector = collector;
         this.listener = listener;
         var target = new HttpWorker.Target(clusterName, "client metrics", collector, HEADERS, RETRIABLE::contains);
-        this.worker = new HttpWorker<>(target, backoff, share.part(8));
+        this.worker = new HttpWorker<>(target, backoff, share.part(HeapPart.OTLP_QUEUE));
         worker.start("otlp-" + clusterName, this::send);
     }
 

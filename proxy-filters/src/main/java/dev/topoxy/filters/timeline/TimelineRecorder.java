@@ -1,5 +1,6 @@
 package dev.topoxy.filters.timeline;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.description.store.TimelineStore;
@@ -21,8 +22,6 @@ import java.util.stream.Stream;
 /** Writes the results of diagnoses into the timelines of one cluster, and returns them for display. Thread-safe. */
 public final class TimelineRecorder {
 
-    private static final int SHARE_DIVISOR = 6;
-
     /** The time of a snapshot is rounded down to seconds, so its newest events seem to be in its future. */
     private static final Duration EVERYTHING = Duration.ofSeconds(-1);
 
@@ -31,7 +30,7 @@ public final class TimelineRecorder {
     private volatile Optional<TimelineArchive> archive = Optional.empty();
 
     public TimelineRecorder(HeapShare groupsShare, TaskRunner runner) {
-        this.timelines = new Timelines(groupsShare.part(SHARE_DIVISOR), runner.clock()::nanoTime);
+        this.timelines = new Timelines(groupsShare.part(HeapPart.TIMELINES), runner.clock()::nanoTime);
         this.runner = runner;
     }
 

@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.LoginObserver;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
@@ -47,11 +48,11 @@ public final class Traffic implements Feature {
      * @param groups the share for groups, of which this object fills a part
      */
     public Traffic(HeapShare groups, LongSupplier nanoTime, InstantSource clock) {
-        HeapShare share = groups.part(3);
-        this.names = new TopicNames(share.part(4), nanoTime, clock);
+        HeapShare share = groups.part(HeapPart.TRAFFIC);
+        this.names = new TopicNames(share.part(HeapPart.TOPIC_NAMES), nanoTime, clock);
         this.attribution = new Attribution(share, nanoTime);
         this.store = new TrafficStore(attribution, share, nanoTime);
-        this.transactions = new OpenTransactions(attribution, share.part(4), nanoTime);
+        this.transactions = new OpenTransactions(attribution, share.part(HeapPart.OPEN_TRANSACTIONS), nanoTime);
         this.clock = clock;
     }
 

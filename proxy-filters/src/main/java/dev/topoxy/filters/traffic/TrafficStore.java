@@ -1,6 +1,7 @@
 package dev.topoxy.filters.traffic;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.traffic.Attribution.Match;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class TrafficStore {
         this.attribution = attribution;
         this.groups = new BoundedMap<>(share, GROUP_EXPIRY, nanoTime);
         // Clients that have not logged in fill this map, so it must not evict any other.
-        this.strangers = new BoundedMap<>(share.part(8), STRANGER_EXPIRY, nanoTime);
+        this.strangers = new BoundedMap<>(share.part(HeapPart.UNKNOWN_CLIENTS), STRANGER_EXPIRY, nanoTime);
     }
 
     /** Returns a number that changes when a group gets a new object. */

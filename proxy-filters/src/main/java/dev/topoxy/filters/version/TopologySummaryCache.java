@@ -1,6 +1,7 @@
 package dev.topoxy.filters.version;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.description.store.DescriptionVersion;
@@ -39,7 +40,7 @@ public final class TopologySummaryCache {
     public TopologySummaryCache(HeapShare share, Throttle throttle) {
         this.share = share;
         this.throttle = throttle;
-        this.summaries = new BoundedMap<>(share.part(4));
+        this.summaries = new BoundedMap<>(share.part(HeapPart.TOPOLOGY_SUMMARIES));
     }
 
     /** Returns the heap size up to which a description may be worked with. */

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description.lineage;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.DamagedDocumentException;
@@ -57,7 +58,7 @@ public final class LineageExporter implements AutoCloseable {
                 settings.catalog(),
                 Map.of("Content-Type", "application/json"),
                 status -> status / 100 == 5 || status == 429);
-        this.worker = new HttpWorker<>(catalog, backoff, share.part(4));
+        this.worker = new HttpWorker<>(catalog, backoff, share.part(HeapPart.LINEAGE_QUEUE));
         worker.start("openlineage-" + clusterName, this::send);
     }
 

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.group.classic;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.GroupKind;
@@ -16,8 +17,6 @@ import java.util.function.LongSupplier;
  * connections, so that its memory is bounded. If a draft is evicted, DescribeGroups fills the gap. Thread-safe.
  */
 final class Drafts {
-
-    private static final int SHARE_DIVISOR = 4;
 
     /** Twice the default of {@code max.poll.interval.ms}, for which a join can wait. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
@@ -44,7 +43,7 @@ final class Drafts {
     private final BoundedMap<ConnectionId, Draft> drafts;
 
     Drafts(HeapShare share, LongSupplier nanoTime) {
-        drafts = new BoundedMap<>(share.part(SHARE_DIVISOR), EXPIRY, nanoTime);
+        drafts = new BoundedMap<>(share.part(HeapPart.ASSIGNMENT_DRAFTS), EXPIRY, nanoTime);
     }
 
     /** Changes the draft of a connection, which is added first if necessary, and updates its size. */

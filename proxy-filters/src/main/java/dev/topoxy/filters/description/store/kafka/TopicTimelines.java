@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.TimelineStore;
 import java.io.IOException;
@@ -18,8 +19,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class TopicTimelines implements TimelineStore {
 
-    private static final int SHARE_DIVISOR = 16;
-
     private record Place(int partition, long offset, long timestampMs) {}
 
     private final ProxiedCluster cluster;
@@ -32,7 +31,7 @@ final class TopicTimelines implements TimelineStore {
         this.cluster = cluster;
         this.topic = topic;
         this.records = records;
-        this.places = new BoundedMap<>(share.part(SHARE_DIVISOR));
+        this.places = new BoundedMap<>(share.part(HeapPart.TIMELINE_INDEX));
     }
 
     private String prefix() {
