@@ -72,7 +72,8 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         int offset = request.number("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.number("limit", DEFAULT_PER_PAGE, 1, MAX_PER_PAGE);
         String search = request.parameter("search").orElse("").toLowerCase(Locale.ROOT);
-        List<String> gaps = new ArrayList<>(shortagesAnd(cluster.watchAll()));
+        cluster.demandAll();
+        List<String> gaps = new ArrayList<>(shortagesAnd(cluster.whyIncomplete()));
         gaps.addAll(cluster.discoveryGaps());
         List<Entry> all = cluster.list();
         Map<String, Integer> counts = new LinkedHashMap<>();
@@ -105,7 +106,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
 
     private ApplicationDetails details(AdminRequest request, String name) {
         Applications cluster = clusters.applications(request);
-        return ApplicationDetails.of(cluster, find(cluster, name), time(), shortagesAnd(cluster.watch(name)));
+        return ApplicationDetails.of(cluster, find(cluster, name), time(), shortagesAnd(cluster.whyIncomplete(name)));
     }
 
     private List<String> shortagesAnd(Optional<String> missing) {
@@ -113,8 +114,8 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
     }
 
     private static Application find(Applications cluster, String name) {
-        Optional<String> missing = cluster.watch(name);
-        return cluster.find(name).orElseThrow(() -> unknown(missing));
+        cluster.demand(name);
+        return cluster.find(name).orElseThrow(() -> unknown(cluster.whyIncomplete(name)));
     }
 
     private static HttpException unknown(Optional<String> missing) {
@@ -133,7 +134,8 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         Duration length = Duration.ofMinutes(request.number("minutes", most, 1, most));
         Applications cluster = clusters.applications(request);
         String name = request.argument("application");
-        Optional<String> gap = cluster.watch(name);
+        cluster.demand(name);
+        Optional<String> gap = cluster.whyIncomplete(name);
         return TimelineReport.of(
                 name,
                 cluster.timeline(name).orElseThrow(() -> unknown(gap)),

@@ -38,6 +38,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ abstract class AbstractApiTest {
     final Throttle throttle = new Throttle();
     final HttpClient http = HttpClient.newHttpClient();
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
-    final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
+    final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
     Optional<AdminServer> server = Optional.empty();
     StubbedModel.Running model;
     volatile Optional<Deployment> deployment = Optional.empty();

@@ -30,6 +30,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ class ApplicationApiTest {
 
     @BeforeEach
     void start() throws IOException {
-        GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
+        GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)
                 .deployments(name -> Optional.ofNullable(deployment), name -> TopologyChanges.ALLOW_SAFE)
@@ -89,7 +90,12 @@ class ApplicationApiTest {
     void the_list_shows_numbers_and_problems() throws Exception {
         metrics.lag(minutesAgo -> Math.max(0, 118_000 - 27_000 * minutesAgo));
         metrics.processes.replaceAll(each -> new StreamProcess(
-                each.processId(), each.reportedAt(), State.FAILED, OptionalLong.of(0), OptionalLong.of(2), Optional.empty()));
+                each.processId(),
+                each.reportedAt(),
+                State.FAILED,
+                OptionalLong.of(0),
+                OptionalLong.of(2),
+                Optional.empty()));
         model.diagnose();
         JsonNode list = json(APPLICATIONS);
         assertThat(list.at("/counts/critical").asInt()).isEqualTo(1);

@@ -10,6 +10,7 @@ import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,7 +22,7 @@ final class TroubledShop {
 
     static Applications cluster() {
         HeapShare share = HeapShare.unlimited();
-        GroupRegistry registry = new GroupRegistry(share, System::nanoTime);
+        GroupRegistry registry = new GroupRegistry(share, System::nanoTime, InstantSource.system());
 
         ReportedMetrics metrics = new ReportedMetrics("shop");
         metrics.processes.add(new StreamProcess(

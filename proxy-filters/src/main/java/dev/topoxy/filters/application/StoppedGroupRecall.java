@@ -41,10 +41,11 @@ final class StoppedGroupRecall {
      */
     void runIfDue(GroupCatalog groups, Set<String> known) {
         Duration uptime = Duration.ofNanos(clock.nanoTime() - startNanos);
-        if (isDone
-                || !Patience.RESTART.isOverAfter(uptime)
-                || !groups.isLoaded()
-                || fleet.watchAll().isPresent()) {
+        if (isDone || !Patience.RESTART.isOverAfter(uptime) || !groups.isLoaded()) {
+            return;
+        }
+        fleet.demandAll();
+        if (fleet.whyGroupsAreMissing().isPresent()) {
             return;
         }
         isDone = true;

@@ -117,14 +117,28 @@ public final class Applications {
         return groups.isRestricted() ? List.of() : snapshots.rejectedClients();
     }
 
-    /** Notes that someone looks at all applications. Returns why some of other proxies may be missing. */
-    public Optional<String> watchAll() {
-        return snapshots.fleet().watchAll();
+    /** Asks for the applications of other proxies, which a sidecar only reads while someone looks. */
+    public void demandAll() {
+        snapshots.fleet().demandAll();
     }
 
-    /** Notes that someone looks at an application. Returns why its instances at other proxies may be missing. */
-    public Optional<String> watch(String name) {
-        return groups.shows(name) ? snapshots.fleet().watch(name) : watchAll();
+    /** Like {@link #demandAll}, for one application. */
+    public void demand(String name) {
+        if (groups.shows(name)) {
+            snapshots.fleet().demand(name);
+        } else {
+            demandAll();
+        }
+    }
+
+    /** Returns why applications of other proxies may be missing. */
+    public Optional<String> whyIncomplete() {
+        return snapshots.fleet().whyGroupsAreMissing();
+    }
+
+    /** Returns why the instances of an application at other proxies may be missing. */
+    public Optional<String> whyIncomplete(String name) {
+        return ifVisible(name, () -> snapshots.fleet().whyMembersAreMissing(name), whyIncomplete());
     }
 
     /** Returns why discovered applications may be missing, each with its fix. Empty while discovery is off. */

@@ -106,7 +106,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     /** Asks the brokers once. Only one thread calls this. */
     void round() {
         // A sidecar would otherwise not know which applications use other proxies.
-        var unused = fleet.watchAll();
+        fleet.demandAll();
         try {
             if (brokers == null) {
                 brokers = connector.get();

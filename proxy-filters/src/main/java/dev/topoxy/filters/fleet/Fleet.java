@@ -76,11 +76,6 @@ public final class Fleet {
         pauses = share("pause", Pause.class, new Shared.Source<>(Set::of, this::pauseHere));
     }
 
-    /** Creates a fleet that consists only of this proxy. */
-    public static Fleet of(GroupRegistry groups) {
-        return new Fleet(groups, Duration.ZERO, HeapShare.ofBytes(0), System::nanoTime);
-    }
-
     /**
      * Forgets the other proxies, for a new {@link FleetExchange}. What features {@link #share} stays registered.
      *
@@ -220,18 +215,30 @@ public final class Fleet {
                 : others.stream().anyMatch(member -> member.id().equals(memberId));
     }
 
-    /** Notes that someone looks at all groups, which makes a sidecar read them for a while. Returns why some may be missing. */
-    public Optional<String> watchAll() {
-        if (showsOwnGroupsOnly) {
-            return whyOwnIncomplete();
+    /** Makes a sidecar read the summaries of all groups for a while, unless nobody gets to see them. */
+    public void demandAll() {
+        if (!showsOwnGroupsOnly) {
+            coverage.ifPresent(Coverage::demandAll);
         }
-        coverage.ifPresent(Coverage::demandAll);
-        return coverage.flatMap(reading -> reading.whyIncomplete(true)).or(this::whyIgnored);
     }
 
-    /** Like {@link #watchAll}, for one group. A sidecar reads its own groups anyway. */
-    public Optional<String> watch(String groupId) {
-        return hasClientsHere(groupId) ? whyOwnIncomplete() : watchAll();
+    /** Like {@link #demandAll}, for one group. A sidecar reads its own groups anyway. */
+    public void demand(String groupId) {
+        if (!hasClientsHere(groupId)) {
+            demandAll();
+        }
+    }
+
+    /** Returns why groups of other proxies may be missing. */
+    public Optional<String> whyGroupsAreMissing() {
+        return showsOwnGroupsOnly
+                ? whyOwnIncomplete()
+                : coverage.flatMap(reading -> reading.whyIncomplete(true)).or(this::whyIgnored);
+    }
+
+    /** Returns why the members of a group at other proxies may be missing. */
+    public Optional<String> whyMembersAreMissing(String groupId) {
+        return hasClientsHere(groupId) ? whyOwnIncomplete() : whyGroupsAreMissing();
     }
 
     /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */

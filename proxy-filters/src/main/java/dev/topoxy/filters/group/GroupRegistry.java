@@ -45,11 +45,6 @@ public final class GroupRegistry implements Feature {
     private final Memberships memberships;
     private final PauseDetector pauses;
 
-    /** Creates an empty registry that uses the system's time for members and rebalances. */
-    public GroupRegistry(HeapShare share, LongSupplier nanoTime) {
-        this(share, nanoTime, InstantSource.system());
-    }
-
     /**
      * Creates an empty registry.
      *

@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.cluster.Applications.Status;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
 import dev.topoxy.filters.diagnosis.ProblemLog;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.Heartbeats;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.testkit.ReportedMetrics;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 
@@ -57,7 +60,7 @@ class ApplicationsTest {
     /** Starts a proxy with these groups, and returns the applications as it shows them. */
     private Applications applications(GroupRegistry here) {
         model = new StubbedModel(here, Clocks.wall(() -> now))
-                .fleet(Fleet.of(groups))
+                .fleet(Fleets.of(groups))
                 .metrics(new ReportedMetrics("other"))
                 .heap(groupsShare, telemetryShare)
                 .start();
@@ -200,6 +203,18 @@ class ApplicationsTest {
                 new MemberEvent.Origin(
                         SHOP, member, Protocol.STREAMS, new ConnectionId("c1"), Client.of(TestClient.ALICE)),
                 1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRAFFIC", "OFFSETS", "PROGRESS", "RESTARTS", "SUMMARIES"})
+    void nothing_is_healthy_while_evidence_is_dropped(HeapPart part) {
+        Applications applications = applications(groups);
+        model.diagnose();
+        assertThat(applications.list()).extracting(Applications.Entry::status).containsOnly(Status.HEALTHY);
+
+        new BoundedMap<String, byte[]>(groupsShare.part(part)).put("evidence", new byte[500_000]);
+
+        assertThat(applications.list()).extracting(Applications.Entry::status).containsOnly(Status.UNKNOWN);
     }
 
     @Test

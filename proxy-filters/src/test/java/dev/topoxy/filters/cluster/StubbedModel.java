@@ -14,6 +14,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.GroupCatalog;
@@ -49,7 +50,7 @@ public final class StubbedModel {
     public StubbedModel(GroupRegistry registry, ModelClock clock) {
         this.registry = registry;
         this.clock = clock;
-        fleet = Fleet.of(registry);
+        fleet = Fleets.of(registry);
     }
 
     public StubbedModel fleet(Fleet value) {

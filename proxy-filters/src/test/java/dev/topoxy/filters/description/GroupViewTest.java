@@ -14,6 +14,7 @@ import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -163,7 +164,7 @@ class GroupViewTest {
 
     @Test
     void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
-        GroupRegistry small = new GroupRegistry(HeapShare.ofBytes(100_000), () -> now);
+        GroupRegistry small = new GroupRegistry(HeapShare.ofBytes(100_000), () -> now, InstantSource.system());
         small.streams().learn(group.topology());
         group.sourceTopic = "x".repeat(10_000);
         small.streams().learnPartialTopology("g1", group.join("m1").topology());

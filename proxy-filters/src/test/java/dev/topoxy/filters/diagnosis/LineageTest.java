@@ -12,6 +12,7 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.version.GroupCatalog;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -54,8 +55,10 @@ class LineageTest {
     }
 
     private final Chain chain = new Chain();
-    private final GroupCatalog groups =
-            new StubbedModel(new GroupRegistry(HeapShare.unlimited(), System::nanoTime), ModelClock.SYSTEM).catalog();
+    private final GroupCatalog groups = new StubbedModel(
+                    new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system()),
+                    ModelClock.SYSTEM)
+            .catalog();
 
     @Test
     void the_nearest_readers_are_affected_first() {

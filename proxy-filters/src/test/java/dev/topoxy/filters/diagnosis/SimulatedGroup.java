@@ -19,6 +19,7 @@ import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.testkit.TestClient;
@@ -57,7 +58,7 @@ public final class SimulatedGroup {
             HeapShare.unlimited(),
             () -> Duration.between(ReportedMetrics.NOW, now).toNanos(),
             () -> now);
-    private final Fleet fleet = Fleet.of(groups);
+    private final Fleet fleet = Fleets.of(groups);
     private final MemberLog memberLog = new MemberLog(fleet, HeapShare.unlimited(), Clocks.wall(() -> now));
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.testkit.Fleets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -80,13 +82,16 @@ class CoverageTest {
     @Test
     void a_sidecar_that_shows_only_its_own_groups_never_reads_all() {
         Coverage sidecar = coverage(Mode.SIDECAR);
-        Fleet fleet = Fleet.of(new GroupRegistry(HeapShare.unlimited(), nanos::get));
+        Fleet fleet = Fleets.of(new GroupRegistry(HeapShare.unlimited(), nanos::get, InstantSource.system()));
         fleet.readWith(sidecar);
         fleet.showOwnGroupsOnly();
         read(sidecar, 60);
 
-        assertThat(fleet.watchAll()).isEmpty();
-        assertThat(fleet.watch("foreign")).isEmpty();
+        fleet.demandAll();
+        fleet.demand("foreign");
+
+        assertThat(fleet.whyGroupsAreMissing()).isEmpty();
+        assertThat(fleet.whyMembersAreMissing("foreign")).isEmpty();
         assertThat(sidecar.interest(() -> OWN)).isEqualTo(Interest.in(OWN));
     }
 }

@@ -30,7 +30,7 @@ class FleetMessageFuzzTest {
         }
         HeapShare share = HeapShare.ofBytes(20_000);
         var fleet = new Fleet(
-                new GroupRegistry(share, System::nanoTime),
+                new GroupRegistry(share, System::nanoTime, InstantSource.system()),
                 TelemetrySettings.DEFAULT_INTERVAL,
                 share,
                 System::nanoTime);

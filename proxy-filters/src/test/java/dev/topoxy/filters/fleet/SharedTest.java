@@ -107,7 +107,7 @@ class SharedTest {
 
         assertThat(viewer.shared.all("shop")).hasSizeLessThan(500);
         assertThat(viewer.shared.current("shop")).hasSize(6).last().matches(commit -> commit.offset() == 499);
-        assertThat(viewer.fleet.watchAll()).isEmpty();
+        assertThat(viewer.fleet.whyGroupsAreMissing()).isEmpty();
     }
 
     @Test
@@ -117,7 +117,7 @@ class SharedTest {
         }
         sidecar.sendTo(viewer);
 
-        assertThat(viewer.fleet.watchAll()).get().asString().contains("did not fit");
+        assertThat(viewer.fleet.whyGroupsAreMissing()).get().asString().contains("did not fit");
     }
 
     @Test
@@ -167,7 +167,7 @@ class SharedTest {
     void a_sidecar_follows_only_its_own_groups_even_while_someone_looks_at_all() {
         sidecar.fleet.readWith(new Coverage(Mode.SIDECAR, INTERVAL, nanos::get));
         viewer.fleet.readWith(new Coverage(Mode.VIEWER, INTERVAL, nanos::get));
-        var unused = sidecar.commit("shop", 1).fleet.watchAll();
+        sidecar.commit("shop", 1).fleet.demandAll();
 
         assertThat(sidecar.fleet.follows("shop")).isTrue();
         assertThat(sidecar.fleet.follows("other")).isFalse();
@@ -209,7 +209,7 @@ class SharedTest {
         pass(Duration.ofMinutes(10));
         assertThat(viewer.fleet.observed("shop"))
                 .isEqualTo(new ObservedPeriod(Instant.EPOCH, START.plusSeconds(20), Optional.of("Broker 2 is down.")));
-        assertThat(viewer.fleet.watchAll()).contains("Broker 2 is down.");
+        assertThat(viewer.fleet.whyGroupsAreMissing()).contains("Broker 2 is down.");
 
         read(coverage, 10);
         assertThat(viewer.fleet.observed("shop").isComplete()).isFalse();

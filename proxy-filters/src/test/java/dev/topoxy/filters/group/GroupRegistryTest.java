@@ -10,6 +10,7 @@ import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +32,7 @@ class GroupRegistryTest {
 
     private final AtomicLong now = new AtomicLong(-5);
     private final HeapShare share = HeapShare.ofBytes(100_000);
-    private final GroupRegistry registry = new GroupRegistry(share, now::get);
+    private final GroupRegistry registry = new GroupRegistry(share, now::get, InstantSource.system());
 
     @Test
     void the_latest_topology_of_a_group_is_current() {
@@ -154,7 +155,7 @@ class GroupRegistryTest {
     @Test
     void three_hundred_groups_with_five_members_each_fit_into_their_share_of_a_heap_of_512_mb() {
         HeapShare gateway = HeapShare.ofBytes((512L << 20) / 20);
-        GroupRegistry groups = new GroupRegistry(gateway, now::get);
+        GroupRegistry groups = new GroupRegistry(gateway, now::get, InstantSource.system());
         StreamsGroupHeartbeatResponseData assigned = new StreamsGroupHeartbeatResponseData().setMemberEpoch(1);
 
         for (int i = 0; i < 1_500; i++) {

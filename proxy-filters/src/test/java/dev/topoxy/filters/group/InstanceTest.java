@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import java.time.Duration;
+import java.time.InstantSource;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class InstanceTest {
 
     private long now;
-    private final GroupRegistry registry = new GroupRegistry(HeapShare.ofBytes(1_000_000), () -> now);
+    private final GroupRegistry registry =
+            new GroupRegistry(HeapShare.ofBytes(1_000_000), () -> now, InstantSource.system());
 
     @Test
     void threads_that_start_together_are_one_instance() {

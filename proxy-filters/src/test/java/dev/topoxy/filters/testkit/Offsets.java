@@ -6,7 +6,6 @@ import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.application.TrafficSource;
-import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.offset.AdminConnection;
@@ -76,7 +75,7 @@ public final class Offsets {
                 Clocks.inline(clock));
         return new ClusterOffsets(
                 feature,
-                Fleet.of(new GroupRegistry(share, clock::nanoTime, clock)),
+                Fleets.of(new GroupRegistry(share, clock::nanoTime, clock)),
                 TrafficSource.NONE,
                 Mode.GATEWAY,
                 share,
