@@ -4,22 +4,41 @@ import static com.tngtech.archunit.base.DescribedPredicate.anyElementThat;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.cluster.ClusterModel;
+import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.diagnosis.ProblemTracker;
+import dev.topoxy.filters.discovery.DiscoveredGroups;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.offset.OffsetTracker;
+import dev.topoxy.filters.telemetry.LiveMetrics;
+import dev.topoxy.filters.timeline.TimelineRecorder;
+import dev.topoxy.filters.traffic.Traffic;
+import dev.topoxy.filters.version.GroupCatalog;
+import dev.topoxy.filters.version.TopologyVersions;
 import dev.topoxy.plugin.TopologyDescriptionStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +63,15 @@ class ArchitectureTest {
             return !location.contains("-tests.jar");
         }
     }
+
+    private static final String TIME_OR_THREADS = String.join(
+            "|",
+            "java.lang.System.(nanoTime|currentTimeMillis)\\(\\)",
+            "java.time.\\w+.(now|system\\w*)\\(\\)",
+            "java.lang.Thread.(<init>|sleep)\\(.*",
+            "java.util.concurrent.(Executors|ForkJoinPool|\\w*ThreadPoolExecutor)\\..*",
+            "java.util.concurrent.CompletableFuture.(\\w+Async\\([^,]*\\)|(orTimeout|completeOnTimeout|delayedExecutor)\\(.*)",
+            ".*\\.(ModelClock|TaskRunner).SYSTEM");
 
     private static final DescribedPredicate<JavaClass> INTERNAL =
             resideInAnyPackage("dev.topoxy.core..", "dev.topoxy.filters..", "io.netty..");
@@ -121,6 +149,67 @@ class ArchitectureTest {
                     .check(classes);
         }
     }
+
+    /** Otherwise a replay in virtual time would depend on the speed of the machine. */
+    @ArchTest
+    static final ArchRule the_model_takes_all_time_and_threads_from_its_runner = noClasses()
+            .that()
+            .resideInAnyPackage(Stream.of(
+                            "cluster",
+                            "timeline",
+                            "diagnosis",
+                            "application",
+                            "version",
+                            "discovery",
+                            "fleet",
+                            "telemetry",
+                            "offset",
+                            "traffic",
+                            "group")
+                    .map(name -> "dev.topoxy.filters." + name + "..")
+                    .toArray(String[]::new))
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it is the time of the system, or starts a thread",
+                    (JavaAccess<?> access) -> access.getTarget().getFullName().matches(TIME_OR_THREADS)));
+
+    /** What endpoints can reach is restricted to the applications of the caller. */
+    @ArchTest
+    static final ArchRule endpoints_cannot_reach_the_sources_of_all_applications = noClasses()
+            .that()
+            .resideInAnyPackage("dev.topoxy.app.api..", "dev.topoxy.app.http..", "dev.topoxy.app.drawing..")
+            .should()
+            .dependOnClassesThat(DescribedPredicate.describe(
+                    "know all applications",
+                    type -> Stream.of(
+                                    ClusterModel.class,
+                                    Fleet.class,
+                                    GroupRegistry.class,
+                                    Traffic.class,
+                                    ClusterOffsets.class,
+                                    OffsetTracker.class,
+                                    ProblemTracker.class,
+                                    TimelineRecorder.class,
+                                    TopologyVersions.class,
+                                    TopologyHistory.class,
+                                    RollingDeployments.class,
+                                    DiscoveredGroups.class)
+                            .anyMatch(type::isAssignableTo)));
+
+    /** {@code Admin} hands the views to {@code Clusters}, which restricts them for each request. */
+    @ArchTest
+    static final ArchRule endpoints_keep_no_view_beyond_a_request = noFields()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage("dev.topoxy.app.api..")
+            .and()
+            .areDeclaredInClassesThat()
+            .haveSimpleNameEndingWith("Api")
+            .should(ArchCondition.from(DescribedPredicate.describe(
+                    "hold a view",
+                    (JavaField field) -> field.getAllInvolvedRawTypes().stream()
+                            .anyMatch(type -> Stream.of(Applications.class, GroupCatalog.class, LiveMetrics.class)
+                                    .anyMatch(type::isAssignableTo)))));
 
     @ArchTest
     static final ArchRule the_http_server_knows_nothing_about_kafka = noClasses()

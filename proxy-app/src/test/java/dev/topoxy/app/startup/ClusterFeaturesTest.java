@@ -10,6 +10,7 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.MemberHistory;
+import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.version.TopologySummaryCache;
@@ -53,6 +54,24 @@ class ClusterFeaturesTest {
                 cluster.configure(on);
 
                 assertThat(memberHistory(cluster)).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void applications_are_observed_without_a_store_and_without_telemetry() throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            ProxyConfig config = config(broker, false);
+            ClusterConfig off = config.clusters().get(0);
+            var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
+            try (var cluster = new ClusterFeatures(off, config, Heap.of(256 << 20), true, summaries)) {
+                cluster.configure(off);
+
+                join(cluster.relaySettings(off).features());
+
+                assertThat(cluster.applications().orElseThrow().list())
+                        .extracting(Applications.Entry::name)
+                        .containsExactly("shop");
             }
         }
     }
