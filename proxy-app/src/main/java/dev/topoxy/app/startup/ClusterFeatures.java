@@ -28,7 +28,7 @@ import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.description.store.kafka.FleetTopic;
 import dev.topoxy.filters.description.store.kafka.FleetTransport;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.filters.discovery.BrokerConnector;
+import dev.topoxy.filters.discovery.BrokerClientConnector;
 import dev.topoxy.filters.offset.AdminConnection;
 import dev.topoxy.filters.offset.AdminQueries;
 import dev.topoxy.filters.support.TaskRunner;
@@ -145,7 +145,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                                 store, settings, next.topologyChanges(), store::exportLineage)),
                 next.telemetry(),
                 fleet,
-                next.discover() ? Optional.of(new BrokerConnector(next.access())) : Optional.empty()));
+                next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty()));
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),

@@ -3,7 +3,7 @@ package dev.topoxy.filters.discovery;
 import dev.topoxy.filters.support.KafkaAccess;
 
 /** Reaches real brokers. */
-public record BrokerConnector(KafkaAccess access) implements Brokers.Connector {
+public record BrokerClientConnector(KafkaAccess access) implements Brokers.Connector {
 
     @Override
     public Brokers open(int maxResponseBytes) {
