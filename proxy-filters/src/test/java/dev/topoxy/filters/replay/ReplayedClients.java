@@ -88,7 +88,7 @@ final class ReplayedClients {
     private Optional<ReplayedProxy> proxyFor(int instance) {
         List<ReplayedProxy> candidates = running.stream()
                 .filter(proxy -> proxy.mode() == Mode.GATEWAY
-                        || proxy.number() == tape.instances().indexOf(instance))
+                        || proxy.number() == Math.max(0, tape.instances().indexOf(instance)))
                 .toList();
         return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.get(random.nextInt(candidates.size())));
     }

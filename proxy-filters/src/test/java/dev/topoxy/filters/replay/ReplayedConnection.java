@@ -18,6 +18,7 @@ import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.testkit.TestConnection;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
@@ -47,6 +48,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** A connection at one proxy. Like the relay, it gives each request to the filters of its API, or else to the observers. */
 final class ReplayedConnection implements ClientConnection {
+
+    /** All recorded clients ran on one host. At each proxy, a loopback address would mean another one. */
+    private static final InetAddress CLIENT_HOST = NetUtil.createInetAddressFromIpAddressString("192.0.2.1");
 
     private static final FrameSink BROKER = (bytes, last) -> {};
 
@@ -80,7 +84,7 @@ final class ReplayedConnection implements ClientConnection {
         this.brokers = brokers;
         id = new ConnectionId("c" + opened.connection());
         info = new ClientInfo(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), opened.clientPort()),
+                new InetSocketAddress(CLIENT_HOST, opened.clientPort()),
                 ListenerEndpoint.atPort(9092),
                 SecurityProtocol.PLAINTEXT,
                 KafkaPrincipal.ANONYMOUS);

@@ -51,6 +51,12 @@ final class Tape {
                 add(new RoundTrip(request, responses.get(new Key(request.connection(), request.correlationId()))));
             }
         }
+        for (WireEvent event : recording.events()) {
+            if (event instanceof Opened opened
+                    && tripsOn(opened.connection()).stream().anyMatch(trip -> trip.api() == ApiKeys.DELETE_TOPICS)) {
+                instances.remove(opened.instance());
+            }
+        }
     }
 
     private void add(RoundTrip trip) {
@@ -72,7 +78,7 @@ final class Tape {
         return recording;
     }
 
-    /** Returns the numbers of the application's processes. */
+    /** Returns the numbers of the application's processes. The reset tool is none, and uses the first sidecar. */
     List<Integer> instances() {
         return List.copyOf(instances);
     }
