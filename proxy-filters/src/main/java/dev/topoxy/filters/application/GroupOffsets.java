@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param lastReset last time at which a tool set its offsets
  * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
  * @param incomplete whether partitions are missing for lack of memory or rights
- * @param whyUnknown why the lag is unknown, and how to change that
+ * @param whyUnknown why the lag stays unknown, and how to change that; empty while it is known, or about to be
  */
 public record GroupOffsets(
         List<PartitionOffsets> partitions,

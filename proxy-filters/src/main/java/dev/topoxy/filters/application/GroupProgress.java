@@ -119,12 +119,12 @@ final class GroupProgress {
                         each -> each.progress().advancedAt(),
                         Math::max));
         boolean runsElsewhere = runsElsewhere(all, group, rhythm);
-        List<PartitionOffsets> judged = all.stream()
+        List<PartitionAssessment> judged = all.stream()
                 .map(each -> {
                     long memberAdvancedAt = each.partition().member().isPresent()
                             ? advancedAt.getOrDefault(each.partition().memberId(), Uptime.NEVER)
                             : each.progress().advancedAt();
-                    return new PartitionAssessment(each, group, rhythm, memberAdvancedAt, runsElsewhere).snapshot();
+                    return new PartitionAssessment(each, group, rhythm, memberAdvancedAt, runsElsewhere);
                 })
                 .toList();
         GroupFacts facts = group.facts();
@@ -132,7 +132,7 @@ final class GroupProgress {
         Optional<String> whyIncomplete =
                 isCut ? Optional.of(TOO_MANY) : facts.whyUnknown().filter(any -> facts.incomplete());
         return new GroupOffsets(
-                judged,
+                judged.stream().map(PartitionAssessment::snapshot).toList(),
                 facts.outputs(),
                 all.stream()
                         .flatMap(each ->
@@ -143,10 +143,11 @@ final class GroupProgress {
                 now.toOptional(resetAt),
                 runsElsewhere,
                 isCut || facts.incomplete(),
-                whyIncomplete.or(() -> judged.stream()
-                        .filter(each -> each.backlog().isEmpty())
-                        .findFirst()
-                        .flatMap(PartitionOffsets::whyUnknown)));
+                whyIncomplete.or(() -> judged.isEmpty()
+                        ? group.whyUnknown()
+                        : judged.stream()
+                                .flatMap(each -> each.whyOffsetsStayUnknown().stream())
+                                .findFirst()));
     }
 
     /** Returns whether the brokers show commits or members, although no live member uses a proxy. */

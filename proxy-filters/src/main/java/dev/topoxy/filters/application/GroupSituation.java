@@ -81,6 +81,11 @@ final class GroupSituation {
         return !Patience.OFFSETS.isOverAfter(Duration.ofMillis(present - confirmedAt));
     }
 
+    /** Returns why missing offsets cannot be learned. */
+    Optional<String> whyUnknown() {
+        return application.observed().whyIncomplete().or(facts::whyUnknown);
+    }
+
     /** Returns false for consumers that assign their partitions themselves. */
     boolean hasHadMembers() {
         return hasHadMembers;

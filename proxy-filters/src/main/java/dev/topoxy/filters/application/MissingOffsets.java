@@ -1,6 +1,8 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.OffsetQuestions;
 import dev.topoxy.filters.offset.PartitionFacts;
@@ -45,9 +47,7 @@ final class MissingOffsets {
         own.forEach(each -> unnamedTransaction(each)
                 .ifPresent(offset -> transactions.put(each.partition().name(), offset)));
         return new OffsetQuestions(
-                all.isEmpty()
-                        && !isStarting
-                        && group.application().membership().members().stream().anyMatch(MissingOffsets::mayRead),
+                all.isEmpty() && !isStarting && hasUnknownPartitions(),
                 names(own, this::needsCommit),
                 names(own, each -> isStale(each, each.endKnownAt())),
                 names(own, each -> !each.partition().isFetched(group) && (each.records() > 0 || !each.isKnown())),
@@ -61,6 +61,14 @@ final class MissingOffsets {
                 .filter(condition)
                 .map(each -> each.partition().name())
                 .collect(Collectors.toSet());
+    }
+
+    /** A plain consumer that has left without a trace was a tool or a job. */
+    private boolean hasUnknownPartitions() {
+        Membership membership = group.application().membership();
+        return group.hasMembers()
+                ? membership.members().stream().anyMatch(MissingOffsets::mayRead)
+                : membership.kind().equals(Optional.of(GroupKind.STREAMS));
     }
 
     /** Returns false for a member that is known to have nothing to read. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 final class PartitionAssessment {
     private static final String UNCOMMITTED =
             "The application has not committed an offset in some partitions that have records.";
-    private static final String NO_OFFSETS = "Topoxy waits for the offsets of some partitions.";
+    private static final String NO_OFFSETS = "Topoxy waits for its offsets.";
     private static final String NOT_BEGUN = "Its member has not begun to read it.";
     private static final String NO_MEMBER =
             "Records are overdue, and no member that uses a proxy is known to read them.";
@@ -107,12 +107,15 @@ final class PartitionAssessment {
         if (backlog.isPresent()) {
             return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
         }
+        return whyOffsetsStayUnknown().orElse(NO_OFFSETS);
+    }
+
+    /** Returns why the offsets are unknown, unless they are known or about to be. */
+    Optional<String> whyOffsetsStayUnknown() {
         boolean isUncommitted = facts.commit().isPresent() && facts.log().isPresent() && !figures.isKnown();
-        return group.application()
-                .observed()
-                .whyIncomplete()
-                .or(group.facts()::whyUnknown)
-                .orElse(isUncommitted ? UNCOMMITTED : NO_OFFSETS);
+        return group.whyUnknown()
+                .or(() -> Optional.of(UNCOMMITTED).filter(any -> isUncommitted))
+                .filter(any -> backlog.isEmpty());
     }
 
     /** Returns the state with its evidence. */

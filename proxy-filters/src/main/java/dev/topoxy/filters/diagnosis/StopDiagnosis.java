@@ -53,9 +53,9 @@ final class StopDiagnosis {
 
     /** Returns whether no instance has run for a while, whether or not records wait. */
     static boolean isStopped(Application application) {
-        // Without current offsets, the members may have moved to another proxy.
         if (mayRun(application) || application.offsets().lag().isEmpty()) {
-            return false;
+            // Without current offsets, the members may have moved to another proxy, unless all were seen to go.
+            return of(application).stream().anyMatch(problem -> problem.kind() == Kind.STOPPED);
         }
         StopDiagnosis diagnosis = new StopDiagnosis(application);
         return !(diagnosis.hasLeft() && diagnosis.isStillRunning())
@@ -172,7 +172,7 @@ final class StopDiagnosis {
                 .filter(last ->
                         membership.processes().orElse(0) <= last.instances().size())
                 .isPresent();
-        return offsets.lag().isEmpty() && wasWhole && !membership.isPlainConsumer()
+        return offsets.whyUnknown().isPresent() && wasWhole && !membership.isPlainConsumer()
                 ? Optional.of("It is unknown how many records wait.")
                 : Optional.empty();
     }

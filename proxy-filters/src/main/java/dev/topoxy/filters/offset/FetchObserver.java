@@ -5,12 +5,13 @@ import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
-import dev.topoxy.filters.offset.EarlyFetches.Fetched;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.TopicNames;
 import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,10 @@ final class FetchObserver implements FieldObserver {
     private FetchSession session = new FetchSession();
     private long firstFetchAt = Uptime.NEVER;
     private boolean hasEarlyFetches;
+
+    /** Whether the topics of the early fetches are ids instead of names. */
+    private boolean usesTopicIds;
+
     private long now;
 
     // The current topic of the request and of the response, which may pass at the same time.
@@ -153,23 +158,38 @@ final class FetchObserver implements FieldObserver {
         if (array == ABORTED) {
             startPartition(exchange);
         } else if (array == PARTITIONS) {
-            enter(returned, names.nameIn(exchange, TOPIC, TOPIC_ID));
+            enter(returned, exchange, TOPIC, TOPIC_ID);
         } else if (array == WANTED) {
-            enter(requested, names.nameIn(exchange, WANTED_TOPIC, WANTED_TOPIC_ID));
+            enter(requested, exchange, WANTED_TOPIC, WANTED_TOPIC_ID);
         } else if (array == FORGOTTEN) {
-            enter(requested, names.nameIn(exchange, FORGOTTEN_TOPIC, FORGOTTEN_TOPIC_ID));
-        } else if (exchange.number(EPOCH) <= 0 && session.answeredAt() != Uptime.NEVER) {
-            session = new FetchSession();
-            hasEarlyFetches = false;
-        } else if (hasEarlyFetches) {
-            hasEarlyFetches = early.replay(session, each -> catchUp(each, readsCommitted(exchange)));
+            enter(requested, exchange, FORGOTTEN_TOPIC, FORGOTTEN_TOPIC_ID);
+        } else {
+            startRequest(exchange);
         }
     }
 
-    private void enter(Topic topic, @Nullable String name) {
-        ReaderGroups.Candidate candidate = name == null ? null : groups.reading(name);
+    private void startRequest(Exchange exchange) {
+        if (exchange.number(EPOCH) <= 0 && session.answeredAt() != Uptime.NEVER) {
+            session = new FetchSession();
+        }
+        hasEarlyFetches = hasEarlyFetches && early.handOver(connection.id(), this::handOver);
+    }
+
+    private void enter(Topic topic, Exchange exchange, Field nameField, Field idField) {
+        String name = names.nameIn(exchange, nameField, idField);
+        topic.group = groupReading(name);
+        if (topic.group == null && isEarly()) {
+            hasEarlyFetches = true;
+            usesTopicIds = exchange.has(idField);
+            name = usesTopicIds ? exchange.uuid(idField).toString() : name;
+            topic.group = early.of(connection.id());
+        }
         topic.name = name == null ? "" : name;
-        topic.group = candidate == null ? null : candidate.get();
+    }
+
+    private @Nullable TrackedOffsets groupReading(@Nullable String topic) {
+        ReaderGroups.Candidate candidate = topic == null ? null : groups.reading(topic);
+        return candidate == null ? null : candidate.get();
     }
 
     @Override
@@ -193,7 +213,8 @@ final class FetchObserver implements FieldObserver {
             return;
         }
         synchronized (group) {
-            TrackedPartition known = group.find(requested.name, number);
+            TrackedPartition known =
+                    offset >= 0 && isEarly() ? group.add(requested.name, number) : group.find(requested.name, number);
             if (known != null && offset < 0) {
                 known.leave(session);
             } else if (known != null) {
@@ -218,17 +239,6 @@ final class FetchObserver implements FieldObserver {
         long error = exchange.number(ERROR);
         TrackedOffsets group = returned.group;
         if (group == null) {
-            if (error == Errors.NONE.code() && exchange.number(SESSION) != 0 && isEarly()) {
-                hasEarlyFetches = true;
-                early.add(
-                        session,
-                        new Fetched(
-                                returned.name,
-                                exchange.uuid(TOPIC_ID),
-                                number,
-                                exchange.number(END),
-                                exchange.number(LAST_STABLE)));
-            }
             return;
         }
         synchronized (group) {
@@ -294,20 +304,18 @@ final class FetchObserver implements FieldObserver {
         lacksOffset = false;
     }
 
-    /** Adds a partition that was fetched before its group was known. Returns false if it still is not. */
-    private boolean catchUp(Fetched fetched, boolean readsCommitted) {
-        Topic topic = new Topic();
-        enter(topic, fetched.topic().isEmpty() ? names.nameOf(fetched.topicId()).orElse(null) : fetched.topic());
-        TrackedOffsets group = topic.group;
-        if (group == null) {
+    /** Gives its group a partition that was fetched before that was known. Returns false if it still is not. */
+    private boolean handOver(TrackedPartition fetched, boolean readsCommitted) {
+        String key = fetched.name().topic();
+        String topic = usesTopicIds ? names.nameOf(Uuid.fromString(key)).orElse(null) : key;
+        TrackedOffsets group = groupReading(topic);
+        if (topic == null || group == null) {
             return false;
         }
         synchronized (group) {
-            TrackedPartition added = group.add(topic.name, fetched.partition());
-            if (added != null && added.fetch().fetchedAt() < firstFetchAt) {
+            if (fetched.readableEnd() >= 0) {
                 group.readsCommitted(readsCommitted);
-                added.endsAt(fetched.end(), readsCommitted ? fetched.lastStable() : -1, now);
-                group.fetch(added, added.readableEnd(), connection.client().id(), session, now);
+                group.change(new TopicPartition(topic, fetched.name().partition()), known -> known.adopt(fetched));
             }
         }
         return true;
@@ -322,5 +330,8 @@ final class FetchObserver implements FieldObserver {
             session.answered(now);
         }
         groups.measure();
+        if (hasEarlyFetches) {
+            early.measure(connection.id());
+        }
     }
 }

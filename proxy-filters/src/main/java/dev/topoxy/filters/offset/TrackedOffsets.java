@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -72,16 +73,20 @@ final class TrackedOffsets {
     }
 
     void remove(Set<TopicPartition> names) {
-        grown |= partitions.removeIf(each -> names.contains(each.name()));
+        removeIf(each -> names.contains(each.name()));
+    }
+
+    void removeIf(Predicate<TrackedPartition> condition) {
+        grown |= partitions.removeIf(condition);
     }
 
     boolean isEmpty() {
         return partitions.isEmpty();
     }
 
-    /** Returns whether forgetting the group loses nothing, and repeats no question that the brokers have refused. */
+    /** Returns whether forgetting the group loses nothing, and repeats no question . */
     boolean isUnused(long now) {
-        return isEmpty() && !queries.isWaiting(now);
+        return isEmpty() && !queries.isListed() && !queries.isWaiting(now);
     }
 
     QueryHistory queries() {
@@ -93,7 +98,7 @@ final class TrackedOffsets {
     }
 
     /** Returns true once after the size in memory may have changed. */
-    boolean takeGrowth() {
+    synchronized boolean takeGrowth() {
         int count = partitions.size() + maxPartitions - outputs.room();
         if (!grown || (measured > ALWAYS_MEASURED && count < measured + measured / 8)) {
             return false;
@@ -116,6 +121,10 @@ final class TrackedOffsets {
     /** Records that the group had members before this proxy started. */
     void expectMembers() {
         hadMembers = true;
+    }
+
+    boolean readsCommitted() {
+        return readsCommitted;
     }
 
     void readsCommitted(boolean only) {

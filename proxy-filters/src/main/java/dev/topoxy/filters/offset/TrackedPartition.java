@@ -14,7 +14,7 @@ final class TrackedPartition {
 
     private final TopicPartition name;
     private final TrackedCommit commit = new TrackedCommit();
-    private final TrackedFetch fetch = new TrackedFetch();
+    private TrackedFetch fetch = new TrackedFetch();
 
     private String lookupClient = "";
     private long lookupAt = Uptime.NEVER;
@@ -64,6 +64,16 @@ final class TrackedPartition {
         long rejected = fetch.served();
         if (rejected >= 0 && logStart > rejected) {
             gap = new Gap(rejected, logStart, now);
+        }
+    }
+
+    /** Takes over what a consumer has fetched before its group was known, unless later fetches are. */
+    void adopt(TrackedPartition early) {
+        gap = early.gap == null ? gap : early.gap;
+        if (early.fetch.fetchedAt() > fetch.fetchedAt()) {
+            fetch = early.fetch;
+            startsAt(early.start);
+            endsAt(early.end, early.lastStable, early.endKnownAt());
         }
     }
 

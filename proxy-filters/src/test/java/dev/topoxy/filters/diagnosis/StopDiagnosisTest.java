@@ -3,7 +3,6 @@ package dev.topoxy.filters.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.GroupKind;
@@ -95,7 +94,7 @@ class StopDiagnosisTest {
 
     @Test
     void a_streams_application_is_stopped_also_if_its_lag_is_unknown() {
-        shop.offsets = () -> GroupOffsets.NONE;
+        shop.offsets = () -> Offsets.unknown("No login.");
         shop.leave(shop.start(1, 1));
         shop.pass(60);
         assertThat(shop.problems())

@@ -457,6 +457,8 @@ class LagTest {
             return threads.getCurrentThreadAllocatedBytes() - before;
         });
         assertThat(allocated.min()).hasValue(0);
-        assertThat(offsets().lag()).hasValue(6L * partitions);
+        assertThat(offsets().partitions())
+                .hasSize(partitions)
+                .allSatisfy(each -> assertThat(each.log().orElseThrow().end()).isEqualTo(6));
     }
 }

@@ -81,4 +81,18 @@ public final class Offsets {
                 share,
                 clock);
     }
+
+    /** Returns the offsets of a group whose partitions cannot be learned. */
+    public static GroupOffsets unknown(String why) {
+        return new GroupOffsets(
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                Optional.of(why));
+    }
 }
