@@ -15,8 +15,8 @@ class SeededReplaysTest {
     @TestFactory
     Stream<DynamicTest> no_layout_restart_or_pause_of_proxies_changes_the_verdict() {
         List<String> names = RecordingFiles.PROJECT.names();
-        LongStream seeds = Selection.seed().isPresent()
-                ? Selection.seed().stream()
+        LongStream seeds = Selection.seeds().length > 0
+                ? LongStream.of(Selection.seeds())
                 : LongStream.rangeClosed(1, REPLAYS).filter(seed -> Selection.includes(Plan.recordingOf(seed, names)));
         return seeds.boxed()
                 .sorted(Comparator.comparing(seed -> Plan.recordingOf(seed, names)))

@@ -1,19 +1,21 @@
 package dev.topoxy.filters.replay;
 
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** The replays that {@code -Dtopoxy.replay} selects: one seed, or the recordings whose names contain a pattern. */
+/** The replays that {@code -Dtopoxy.replay} selects: seeds with commas between them, or the recordings whose names contain a pattern. */
 final class Selection {
 
     private static final String SELECTED = System.getProperty("topoxy.replay", "");
 
     private Selection() {}
 
-    static OptionalLong seed() {
-        return SELECTED.matches("\\d+") ? OptionalLong.of(Long.parseLong(SELECTED)) : OptionalLong.empty();
+    static long[] seeds() {
+        return SELECTED.matches("[\\d,]+")
+                ? Stream.of(SELECTED.split(",")).mapToLong(Long::parseLong).toArray()
+                : new long[0];
     }
 
     static boolean includes(String recording) {
