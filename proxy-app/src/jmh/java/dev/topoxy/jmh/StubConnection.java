@@ -1,10 +1,8 @@
 package dev.topoxy.jmh;
-import dev.topoxy.core.filter.Client;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.MetadataResponseData;
 
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
@@ -21,10 +19,13 @@ import dev.topoxy.filters.group.GroupRegistry;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -120,7 +121,7 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
 
     /** Returns the features that serve descriptions from a store. */
     static Feature descriptions(TopologyDescriptionService store) {
-        GroupRegistry groups = new GroupRegistry(HeapShare.unlimited(), System::nanoTime);
+        GroupRegistry groups = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         var filters = new TopologyDescriptionFilters(
                 store,
                 TopologyDescriptionSettings.memory(),
