@@ -105,10 +105,10 @@ class ModeConfigTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_shares_take_half_of_the_heap(Mode mode) {
+    void the_shares_take_55_percent_of_the_heap(Mode mode) {
         assertThat(Heap.of(10_000, mode).shares().stream()
                         .mapToLong(HeapShare::capacity)
                         .sum())
-                .isEqualTo(5_000);
+                .isEqualTo(5_500);
     }
 }
