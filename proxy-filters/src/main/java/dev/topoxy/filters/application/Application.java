@@ -73,9 +73,6 @@ public record Application(
     /** Time between two snapshots that are diagnosed. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** More than two heartbeats of the classic protocol, and less than the default timeout of a transaction. */
-    private static final Duration MISSED_HEARTBEATS = Duration.ofSeconds(8);
-
     private static final ApplicationMetrics NO_METRICS =
             new ApplicationMetrics(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
@@ -125,16 +122,16 @@ public record Application(
      * @param instance its name in the list of members
      */
     public boolean waitedForSilentMember(String instance, Instant at) {
-        Instant silentBefore = at.minus(MISSED_HEARTBEATS);
         boolean isSilent = membership.members().stream()
-                .anyMatch(member ->
-                        !member.instance().equals(instance) && member.lastSeen().isBefore(silentBefore));
+                .anyMatch(member -> !member.instance().equals(instance)
+                        && stateOf(member) == MemberState.SILENT
+                        && member.lastSeen().isBefore(at));
         boolean wasSilent = membership.rebalances().stream()
                 .filter(removal -> removal.cause() == Cause.TIMED_OUT
                         && !removal.instances().contains(instance)
-                        && removal.time().isAfter(silentBefore))
+                        && !Patience.SAME_ROUND.hasPassed(removal.time(), at))
                 .flatMap(removal -> removal.interruptions().stream())
-                .anyMatch(interruption -> interruption.from().isBefore(silentBefore));
+                .anyMatch(interruption -> interruption.from().isBefore(at));
         return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);
     }
 

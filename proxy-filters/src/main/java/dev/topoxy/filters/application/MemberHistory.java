@@ -14,11 +14,10 @@ import java.util.function.Function;
  *
  * @param runs oldest first
  * @param rejoins oldest first
- * @param settled time when the group last got out of a loop; what happened before does not count again
  */
-public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settled) {
+public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
 
-    public static final MemberHistory NONE = new MemberHistory(List.of(), List.of(), Instant.EPOCH);
+    public static final MemberHistory NONE = new MemberHistory(List.of(), List.of());
 
     private static final int MAX_ENTRIES = 100;
 
@@ -29,7 +28,7 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settle
 
     private static <T> List<T> newest(List<T> entries, Function<T, Instant> time) {
         return entries.stream()
-                .sorted(Comparator.comparing(time))
+                .sorted(Comparator.comparing(time).thenComparing(Object::toString))
                 .skip(Math.max(0, entries.size() - MAX_ENTRIES))
                 .toList();
     }
@@ -45,6 +44,11 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settle
         /** Returns what a restart of the instance does not change. A generated name ends in a part of the process id. */
         public String replica() {
             return address + " " + instance.replaceFirst(" \\(\\p{XDigit}{8}\\)$", "");
+        }
+
+        /** Returns whether both are one client. Behind a load balancer, its address may change. */
+        boolean isSameAs(Client other) {
+            return id.equals(other.id) && (address.equals(other.address) || isInProcessOf(other));
         }
 
         public boolean isInProcessOf(Client other) {
@@ -77,6 +81,12 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settle
         /** Members that join within this time start together, even if each ends at once. */
         private static final Duration SAME_REBALANCE = Duration.ofSeconds(1);
 
+        /** Returns the run of the member in a change, as far as it is known at its start. */
+        static Run of(MemberChange change, Instant start) {
+            return new Run(
+                    change.client(), change.member(), change.leavesOnClose(), start, start, start, Optional.empty());
+        }
+
         public Duration length() {
             return Duration.between(start, end);
         }
@@ -99,15 +109,4 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins, Instant settle
 
     /** A running client has lost its membership or its tasks, or has asked for a probing rebalance. */
     public record Rejoin(Client client, Trigger trigger, Instant time) {}
-
-    /** Combines what several proxies have seen. Each run and each rejoin comes from the proxy through which it joined. */
-    static MemberHistory of(List<MemberHistory> parts) {
-        return new MemberHistory(
-                parts.stream().flatMap(part -> part.runs.stream()).toList(),
-                parts.stream().flatMap(part -> part.rejoins.stream()).toList(),
-                parts.stream()
-                        .map(MemberHistory::settled)
-                        .max(Comparator.naturalOrder())
-                        .orElse(Instant.EPOCH));
-    }
 }

@@ -39,13 +39,20 @@ public enum Patience {
     ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
     TRANSIENT(
             Duration.ofSeconds(15),
-            "A missing topic or replica, a quota, mixed topologies and a restore are reported."),
+            "A missing topic or replica, a quota, a transaction timeout, mixed topologies and a restore are reported."),
     OUTAGE(Duration.ofMinutes(1), "Any other error that clients keep retrying is a problem."),
     STEADY_RUN(
             InstanceHeartbeats.STEADY, "An error is over if an instance has joined after it, and has run this long."),
     TAKEOVER(Duration.ofSeconds(90), "An error is over if an instance keeps running this long after it."),
 
     // Repetitions.
+    SAME_ROUND(Duration.ofSeconds(10), "Events within this time are one round of a loop."),
+    NEXT_ROUND(Duration.ofMinutes(2), "Rounds that are further apart do not start a loop."),
+    SLOW_ROUND(
+            Duration.ofMinutes(10),
+            "The same for timeouts, and while nothing is committed. A longer run is in no loop."),
+    LATE_ROUND(Duration.ofSeconds(45), "A loop ends when its next round is this late."),
+    SHORT_RUN(Duration.ofSeconds(90), "A stream thread that ends sooner has failed. A later restart starts no loop."),
 
     // Reports of clients.
     DROPS(Duration.ofMinutes(2), "Dropped records are a problem."),

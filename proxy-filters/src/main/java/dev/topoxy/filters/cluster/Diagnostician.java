@@ -8,7 +8,6 @@ import dev.topoxy.filters.diagnosis.Lineage;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
-import dev.topoxy.filters.diagnosis.Stall;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.support.TaskQueue;
@@ -74,11 +73,7 @@ final class Diagnostician {
         Set<String> working = new HashSet<>();
         for (String name : names) {
             Application application = snapshots.advance(name);
-            if (problems.reported(name).stream().anyMatch(problem -> Stall.hasEnded(problem, application))) {
-                diagnose(snapshots.settle(name), lineage);
-            } else {
-                diagnose(application, lineage);
-            }
+            diagnose(application, lineage);
             if (Diagnosis.isWorking(application)) {
                 working.add(name);
             }

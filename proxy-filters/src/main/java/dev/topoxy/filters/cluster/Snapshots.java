@@ -146,12 +146,6 @@ final class Snapshots {
         return application;
     }
 
-    /** Forgets the restarts of an application whose trouble is over, and returns a snapshot. */
-    Application settle(String name) {
-        memberLog.settle(name);
-        return of(name);
-    }
-
     /** Takes a snapshot. The states of partitions come last, because they depend on the other facts. */
     private Application take(String name, BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions) {
         ApplicationSources from = sources;

@@ -154,13 +154,6 @@ public record Problem(
             return isEvent() && role == Role.INDEPENDENT;
         }
 
-        boolean isLoop() {
-            return switch (this) {
-                case RESTART_LOOP, THREAD_LOOP, TRANSACTION_LOOP, REBALANCE_LOOP, SLOW_PROCESSING -> true;
-                default -> false;
-            };
-        }
-
         /** Returns whether other applications get their records later because of such a problem. */
         boolean delaysOthers() {
             return (role != Role.INDEPENDENT && severity == Severity.CRITICAL && this != THREAD_DIED)

@@ -2,57 +2,37 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.MemberHistory.Rejoin;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.traffic.Transactions.Abort;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds loops of clients that keep running: they leave and join again, abort transactions, or probe in vain. */
 final class RepetitionDiagnosis {
 
-    private static final int REPETITIONS = 3;
-
-    /** One outage causes several events in several threads. Those within this time are one repetition. */
-    private static final Duration ONE_ROUND = Duration.ofSeconds(10);
-
-    /** While an application makes progress, events that are further apart are unrelated. */
-    private static final Duration MAX_PERIOD = Duration.ofMinutes(2);
-
-    /** The same for poll timeouts, each of which takes five minutes by default. */
-    private static final Duration MAX_POLL_PERIOD = Duration.ofMinutes(10);
-
-    /** The most by which the next round of a loop with progress may be late. */
-    private static final Duration MAX_DELAY = Duration.ofSeconds(15);
-
-    /** Aborts of one producer in a row that are a loop, however quickly they follow each other. */
-    private static final int MANY_ABORTS = 20;
-
     private final Application application;
-    private final Optional<Stall> standstill;
+    private final Optional<Stall> stall;
 
     /**
-     * Events that repeat.
+     * A loop that goes on.
      *
-     * @param standstill present if the application has made no progress since the first of them
+     * @param stall present if the application has made no progress since its first round
      */
-    private record Loop(int times, Instant since, Optional<Stall> standstill) {}
+    private record Found(long times, Instant since, Optional<Stall> stall) {}
 
     private RepetitionDiagnosis(Application application) {
         this.application = application;
-        this.standstill = Stall.of(application);
+        this.stall = Stall.of(application);
     }
 
     static List<Problem> of(Application application) {
@@ -78,7 +58,7 @@ final class RepetitionDiagnosis {
     /** A slow record moves from thread to thread, so all of them count together. */
     private Optional<Problem> slowProcessing() {
         String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
-        return loop(times(rejoins(Trigger.POLL_TIMEOUT)), MAX_POLL_PERIOD)
+        return loop(times(rejoins(Trigger.POLL_TIMEOUT)), Patience.SLOW_ROUND)
                 .map(loop -> problem(
                         Kind.SLOW_PROCESSING,
                         loop,
@@ -95,13 +75,13 @@ final class RepetitionDiagnosis {
                         rejoin -> rejoin.client().id() + rejoin.client().address(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .flatMap(ofOneClient -> loop(times(ofOneClient), MAX_PERIOD)
+                .flatMap(ofOneClient -> loop(times(ofOneClient), Patience.NEXT_ROUND)
                         .map(loop -> lostMembership(loop, ofOneClient.get(ofOneClient.size() - 1)))
                         .stream())
                 .findFirst();
     }
 
-    private Problem lostMembership(Loop loop, Rejoin last) {
+    private Problem lostMembership(Found loop, Rejoin last) {
         String instance = last.client().instance();
         return last.trigger() == Trigger.TASKS_CORRUPTED
                 ? problem(
@@ -118,7 +98,7 @@ final class RepetitionDiagnosis {
                                 + " max.poll.interval.ms, and for fenced transactions in its log.");
     }
 
-    /** Kafka Streams never aborts on purpose. Other applications may, so only a standstill makes that a problem. */
+    /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */
     private Optional<Problem> abortedTransactions() {
         List<Abort> aborts = application.errors().transactions().aborts().stream()
                 .filter(abort -> !abort.timedOut()
@@ -129,9 +109,9 @@ final class RepetitionDiagnosis {
                         Abort::transactionalId, TreeMap::new, Collectors.mapping(Abort::time, Collectors.toList())))
                 .values()
                 .stream()
-                .flatMap(times -> loop(times, MAX_PERIOD).or(() -> rapidLoop(times)).stream())
+                .flatMap(times -> loop(times, Patience.NEXT_ROUND).stream())
                 .filter(loop ->
-                        loop.standstill.isPresent() || !application.membership().isPlainConsumer())
+                        loop.stall.isPresent() || !application.membership().isPlainConsumer())
                 .findFirst()
                 .map(loop -> problem(
                         Kind.TRANSACTION_LOOP,
@@ -142,19 +122,6 @@ final class RepetitionDiagnosis {
                                         aborts.get(aborts.size() - 1).instance()) + " has the exception."));
     }
 
-    /** Only the last aborts are known, which may all be within one round. */
-    private Optional<Loop> rapidLoop(List<Instant> aborts) {
-        Instant now = application.time();
-        return standstill
-                .filter(stuck ->
-                        stuck.since().plus(ONE_ROUND.multipliedBy(REPETITIONS)).isBefore(now))
-                .filter(stuck -> aborts.stream()
-                                .filter(now.minus(ONE_ROUND.multipliedBy(REPETITIONS))::isBefore)
-                                .count()
-                        >= MANY_ABORTS)
-                .map(stuck -> new Loop(aborts.size(), stuck.since(), standstill));
-    }
-
     /** After scaling, probing rebalances are normal as long as each moves a task. */
     private Optional<Problem> futileProbing() {
         List<Rebalance> rebalances = application.membership().rebalances();
@@ -163,9 +130,12 @@ final class RepetitionDiagnosis {
         List<Instant> probes = times(rejoins(Trigger.PROBING)).stream()
                 .filter(scaled::isBefore)
                 .toList();
-        long futile = probes.stream().filter(moved.plus(ONE_ROUND)::isBefore).count();
-        boolean endless = probes.size() >= application.activeTasks().size() + REPETITIONS;
-        if (application.membership().nextProbe().isEmpty() || (futile < REPETITIONS && !endless)) {
+        int futile = Loop.roundsOf(probes.stream()
+                        .filter(time -> Patience.SAME_ROUND.hasPassed(moved, time))
+                        .toList())
+                .size();
+        boolean endless = probes.size() >= application.activeTasks().size() + Loop.ROUNDS;
+        if (application.membership().nextProbe().isEmpty() || (futile < Loop.ROUNDS && !endless)) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(
@@ -181,53 +151,23 @@ final class RepetitionDiagnosis {
         return rebalances.map(Rebalance::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     }
 
-    /** Returns the loop that events form, if it goes on. Their times must be sorted. */
-    private Optional<Loop> loop(List<Instant> events, Duration maxPeriod) {
-        List<Instant> recent = events.stream()
-                .filter(application.memberHistory().settled()::isBefore)
-                .toList();
-        return standstill
-                .flatMap(stuck ->
-                        loopOf(recent.stream().filter(stuck.since()::isBefore).toList(), standstill))
-                .or(() -> loopOf(lastSeries(recent, maxPeriod), Optional.empty()));
+    /** Returns the loop that sorted events form, if it goes on. */
+    private Optional<Found> loop(List<Instant> events, Patience apart) {
+        return stall.flatMap(any -> loop(events, apart, stall)).or(() -> loop(events, apart, Optional.empty()));
     }
 
-    /** Returns the last events, of which each is within a period of the previous one. */
-    private static List<Instant> lastSeries(List<Instant> events, Duration maxPeriod) {
-        int first = events.size() - 1;
-        while (first > 0 && events.get(first - 1).plus(maxPeriod).isAfter(events.get(first))) {
-            first--;
-        }
-        return events.subList(Math.max(0, first), events.size());
-    }
-
-    private Optional<Loop> loopOf(List<Instant> events, Optional<Stall> stuck) {
-        List<Instant> rounds = new ArrayList<>();
-        for (Instant event : events) {
-            if (rounds.isEmpty()
-                    || rounds.get(rounds.size() - 1).plus(ONE_ROUND).isBefore(event)) {
-                rounds.add(event);
-            }
-        }
-        if (rounds.size() < REPETITIONS) {
+    private Optional<Found> loop(List<Instant> events, Patience apart, Optional<Stall> during) {
+        Loop loop = Loop.ofEvents(application, events, apart, during);
+        if (!loop.isLoop() || loop.isOverdueAt(application.time())) {
             return Optional.empty();
         }
-        Instant last = events.get(events.size() - 1);
-        Duration period = IntStream.range(rounds.size() - REPETITIONS + 1, rounds.size())
-                .mapToObj(round -> Duration.between(rounds.get(round - 1), rounds.get(round)))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-        // A commit ends a standstill. With progress, the only sign of the end is that the next event is overdue.
-        Duration patience = stuck.isPresent()
-                ? period.multipliedBy(3).plus(MAX_PERIOD)
-                : period.plus(Collections.min(List.of(period.dividedBy(4), MAX_DELAY)));
-        return last.plus(patience).isBefore(application.time())
-                ? Optional.empty()
-                : Optional.of(new Loop(events.size(), events.get(0), stuck));
+        long times =
+                events.stream().filter(time -> !time.isBefore(loop.start())).count();
+        return Optional.of(new Found(times, loop.start(), during));
     }
 
-    private Problem problem(Kind kind, Loop loop, String title, String text) {
-        return loop.standstill
+    private Problem problem(Kind kind, Found loop, String title, String text) {
+        return loop.stall
                 .map(stuck -> stuck.locate(
                         Problem.of(
                                 kind,

@@ -4,7 +4,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
-import java.time.Duration;
+import dev.topoxy.filters.application.Patience;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -19,28 +19,23 @@ import java.util.OptionalInt;
  * @param since time of the last progress
  * @param suspects number of records from the committed offset on, among which a failure before the next commit must be
  */
-public record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
-
-    /** Time that may pass until the proxy learns that records wait. */
-    private static final Duration NOTICED_AFTER = Duration.ofSeconds(30);
-
-    /** Partitions whose last commits are this close have stopped together. */
-    private static final Duration TOGETHER = Duration.ofSeconds(5);
+record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
 
     private static final int MIN_SUSPECTS = 100;
 
-    /** Returns the standstill of an application, unless no record waits. */
+    /** Returns the stall of an application, if records wait in a partition whose offsets are current. */
     static Optional<Stall> of(Application application) {
         Instant now = application.time();
         List<PartitionOffsets> waiting = application.offsets().partitions().stream()
-                .filter(partition -> partition.lag().orElse(0) > 0)
+                .filter(partition ->
+                        partition.backlog().filter(Backlog::holdsRecords).isPresent())
                 .toList();
         return waiting.stream()
                 .map(partition -> since(partition, now))
                 .min(Comparator.naturalOrder())
                 .map(since -> {
                     List<PartitionOffsets> longest = waiting.stream()
-                            .filter(partition -> since(partition, now).isBefore(since.plus(TOGETHER)))
+                            .filter(partition -> since(partition, now).isBefore(since.plus(Application.INTERVAL)))
                             .toList();
                     PartitionOffsets first = longest.get(0);
                     double uncommitted = first.arrivingPerSecond().orElse(0)
@@ -52,7 +47,8 @@ public record Stall(List<PartitionOffsets> partitions, Instant since, long suspe
 
     private static Instant since(PartitionOffsets partition, Instant now) {
         Instant waiting = now.minus(backlog(partition).stalled());
-        Instant earliest = waiting.minus(NOTICED_AFTER);
+        // The proxy learns with a delay that records wait.
+        Instant earliest = waiting.minus(Patience.COMMIT.duration());
         Instant committed =
                 partition.commit().map(PartitionOffsets.Commit::since).orElse(earliest);
         return committed.isBefore(earliest) ? earliest : committed.isAfter(waiting) ? waiting : committed;
@@ -60,17 +56,6 @@ public record Stall(List<PartitionOffsets> partitions, Instant since, long suspe
 
     private static Backlog backlog(PartitionOffsets partition) {
         return partition.backlog().orElseThrow();
-    }
-
-    /** Returns whether the application has committed past the offset that a problem names. */
-    public static boolean hasEnded(Problem problem, Application application) {
-        return problem.kind().isLoop()
-                && problem.offset().isPresent()
-                && application.offsets().partitions().stream()
-                        .filter(each -> problem.topic().equals(Optional.of(each.topic()))
-                                && problem.partition().equals(OptionalInt.of(each.partition())))
-                        .flatMap(each -> each.commit().stream())
-                        .anyMatch(commit -> commit.offset() > problem.offset().getAsLong());
     }
 
     /** Returns whether the application has ever committed in the first partition. */

@@ -3,8 +3,10 @@ package dev.topoxy.filters.traffic;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How the transactions of an application have ended.
@@ -16,9 +18,10 @@ public record Transactions(long committed, Optional<Instant> lastCommit, List<Ab
     public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of());
 
     private static final int MAX_ABORTS = 50;
+    private static final int SAMPLE_SECONDS = 5;
 
     public Transactions {
-        aborts = List.copyOf(aborts.subList(Math.max(0, aborts.size() - MAX_ABORTS), aborts.size()));
+        aborts = latest(aborts.size() > MAX_ABORTS ? sampled(aborts) : aborts);
     }
 
     /**
@@ -33,6 +36,18 @@ public record Transactions(long committed, Optional<Instant> lastCommit, List<Ab
         public boolean timedOut() {
             return timeoutMillis > 0;
         }
+    }
+
+    /** Thins out the aborts of a producer that follow each other at once, so that the start of their loop stays visible. */
+    private static List<Abort> sampled(List<Abort> aborts) {
+        Set<List<Object>> seen = new HashSet<>();
+        return aborts.stream()
+                .filter(each -> seen.add(List.of(each.transactionalId, each.time.getEpochSecond() / SAMPLE_SECONDS)))
+                .toList();
+    }
+
+    private static List<Abort> latest(List<Abort> aborts) {
+        return List.copyOf(aborts.subList(Math.max(0, aborts.size() - MAX_ABORTS), aborts.size()));
     }
 
     /** Merges what several proxies have seen. */

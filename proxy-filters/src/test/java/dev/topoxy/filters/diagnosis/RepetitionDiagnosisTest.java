@@ -60,20 +60,32 @@ class RepetitionDiagnosisTest {
         }
         shop.pass(15);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.SLOW_PROCESSING);
-        shop.pass(10);
+        shop.pass(45);
         assertThat(shop.problems()).isEmpty();
     }
 
     @Test
-    void a_slow_and_uneven_loop_lasts_until_its_next_round_is_15_seconds_late() {
+    void a_slow_and_uneven_loop_lasts_until_its_next_round_is_45_seconds_late() {
         for (int pause : new int[] {0, 110, 60}) {
             shop.pass(pause);
             shop.abortTransaction();
         }
-        shop.pass(125);
+        shop.pass(154);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.TRANSACTION_LOOP);
         shop.pass(1);
         assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void one_event_does_not_bring_back_a_loop_that_has_ended() {
+        for (int round = 0; round < 3; round++) {
+            processTooLong();
+        }
+        shop.pass(120);
+        shop.found.clear();
+        processTooLong();
+
+        assertThat(shop.found).isEmpty();
     }
 
     @Test

@@ -39,7 +39,7 @@ class RestartDiagnosisTest {
         shop.pass(10);
         run(1, 1, 3, 20);
         run(2, 1, 3, 40);
-        assertThat(shop.found).noneMatch(problem -> problem.kind().isLoop());
+        assertThat(shop.found).noneMatch(problem -> problem.kind() == Kind.RESTART_LOOP);
 
         shop.start(3, 1);
 
@@ -101,7 +101,7 @@ class RestartDiagnosisTest {
         shop.start(4, 1);
         shop.pass(20);
         assertThat(leading().kind()).isEqualTo(Kind.RESTART_LOOP);
-        shop.pass(10);
+        shop.pass(45);
         assertThat(shop.problems()).isEmpty();
     }
 
@@ -176,6 +176,57 @@ class RestartDiagnosisTest {
         assertThat(shop.problems())
                 .hasSize(loops)
                 .allMatch(problem -> problem.title().startsWith("Restarted 3 times"));
+    }
+
+    @Test
+    void the_third_restart_is_named_if_the_last_commit_was_lost_with_its_sidecar() {
+        run(1, 1, 60, 10);
+        Origin restarted = shop.start(2, 1);
+        shop.pass(8);
+        shop.getStuck(0);
+        shop.pass(1);
+        shop.leave(restarted);
+        shop.pass(10);
+        run(3, 1, 9, 10);
+        shop.start(4, 1);
+
+        assertThat(leading().title()).startsWith("Restarted 3 times without getting past offset 939");
+    }
+
+    @Test
+    void old_restarts_are_no_loop_when_the_offsets_seem_to_have_stood_still_since_before_them() {
+        Origin thread = shop.start(1, 1);
+        shop.pass(60);
+        shop.getStuck(0);
+        shop.pass(5);
+        for (int process = 2; process <= 5; process++) {
+            run(process, 1, 3, 5);
+        }
+        assertThat(leading().kind()).isEqualTo(Kind.RESTART_LOOP);
+        shop.leave(thread);
+        shop.pass(600);
+
+        assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
+    }
+
+    @Test
+    void a_loop_ends_for_good_when_the_application_gets_past_its_record() {
+        shop.getStuck(0);
+        shop.pass(10);
+        for (int process = 1; process <= 3; process++) {
+            run(process, 1, 20, 20);
+        }
+        shop.start(4, 1);
+        assertThat(leading().kind()).isEqualTo(Kind.RESTART_LOOP);
+
+        shop.recover();
+        shop.found.clear();
+        shop.pass(5);
+        shop.getStuck(0);
+        shop.pass(35);
+        shop.recover();
+        shop.pass(60);
+        assertThat(shop.found).isEmpty();
     }
 
     @Test

@@ -63,6 +63,8 @@ public final class SimulatedGroup {
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
     private int members;
+    private Instant stuckSince = now;
+    private Optional<GroupOffsets.Stalled> lastStall = Optional.empty();
 
     public SimulatedGroup(String name) {
         this.name = name;
@@ -71,9 +73,29 @@ public final class SimulatedGroup {
     /** From now on, records wait in the given partitions, and their offset 939 is never committed. */
     void getStuck(int... partitions) {
         Instant since = now;
-        offsets = () -> Offsets.group(Arrays.stream(partitions)
+        stuckSince = since;
+        offsets = () -> withLastStall(Offsets.group(Arrays.stream(partitions)
                 .mapToObj(partition -> Offsets.partition("payments", partition, 939, 2_000, since, now))
-                .toArray(PartitionOffsets[]::new));
+                .toArray(PartitionOffsets[]::new)));
+    }
+
+    /** From now on, no records wait. */
+    void recover() {
+        lastStall = Optional.of(new GroupOffsets.Stalled(stuckSince, now));
+        offsets = () -> withLastStall(Offsets.group(Offsets.partition("payments", 0, 5_000, 5_000, now, now)));
+    }
+
+    private GroupOffsets withLastStall(GroupOffsets known) {
+        return new GroupOffsets(
+                known.partitions(),
+                known.outputs(),
+                known.lastCommit(),
+                known.commitInterval(),
+                lastStall,
+                known.lastReset(),
+                known.runsElsewhere(),
+                known.incomplete(),
+                known.whyUnknown());
     }
 
     /** Starts a stream thread in a process whose client id is generated. */
