@@ -59,7 +59,8 @@ final class Stage implements AutoCloseable {
         cluster = KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false"));
         Coordinators.awaitReady(cluster);
         admin = cluster.admin();
-        producer = producer(Map.of());
+        // The input must outlast an outage of the brokers.
+        producer = producer(Map.of("delivery.timeout.ms", Integer.MAX_VALUE));
         // The applications fail on purpose. Each scene reports their exceptions.
         CLIENT_LOG.setLevel(Level.OFF);
     }
