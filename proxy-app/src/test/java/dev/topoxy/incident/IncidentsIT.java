@@ -17,14 +17,14 @@ class IncidentsIT {
 
     private static final String WIRING = String.join(
             "|",
-            "poison-with-sidecar",
-            "future-timestamp",
-            "poison-consumer",
-            "old-password",
-            "no-key",
-            "quota",
-            "uneven-join",
-            "old-client-missing-input");
+            "poison-with-sidecar", // a viewer, and a sidecar that restarts
+            "future-timestamp", // an error that sidecars share
+            "closed-b", // a stop, whose lag only the proxy's own queries show
+            "blocked-processor", // offsets on the wire
+            "replaced-thread", // reports of clients
+            "old-password", // a proxy without credentials
+            "quota", // throttle times
+            "old-client-missing-input"); // old versions of the protocol
 
     @TestFactory
     Stream<DynamicTest> each_incident_gets_its_diagnosis() throws Exception {

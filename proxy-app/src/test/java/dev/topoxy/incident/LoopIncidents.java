@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -100,8 +101,15 @@ final class LoopIncidents {
         Proxy sidecar = scene.stage.sidecar(scene.name);
         scene.use(sidecar);
         scene.watch.lookAt(scene.stage.viewer().api());
-        scene.run(rejecting(scene, new AtomicBoolean()));
+        ScheduledFuture<?> input = scene.every(Duration.ofSeconds(1), () -> scene.burst(4));
+        scene.start(rejecting(scene, new AtomicBoolean()));
+        scene.awaitWorking();
+
+        // A restart that commits records before the suspect one makes progress, and does not count.
+        input.cancel(false);
+        scene.awaitProgress();
         long suspect = scene.send(POISON);
+        scene.feed(4);
         Instance instance = scene.instances.get(0);
         for (int restart = 0; restart < 3; restart++) {
             Awaitility.await().atMost(Scene.PATIENCE).until(() -> instance.state() == KafkaStreams.State.ERROR);
