@@ -135,8 +135,7 @@ class ApplicationsIT {
         KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withProperty("group.streams.min.session.timeout.ms", "12000")
                 .withProperty("group.streams.session.timeout.ms", "12000")
-                .withProperty("group.streams.min.heartbeat.interval.ms", "1000")
-                .withProperty("group.streams.heartbeat.interval.ms", "1000"));
+                .withFastHeartbeats());
         StreamsApp.Setup direct = StreamsApp.Setup.of(cluster.bootstrap(), APPLICATION);
         cluster.createTopics(4, direct.topics().all().toArray(String[]::new));
         try (ProxyProcess proxy = ProxyProcess.inFrontOf(

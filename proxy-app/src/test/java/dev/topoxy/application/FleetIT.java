@@ -107,8 +107,7 @@ class FleetIT {
         KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withProperty("group.streams.min.session.timeout.ms", "12000")
                 .withProperty("group.streams.session.timeout.ms", "12000")
-                .withProperty("group.streams.min.heartbeat.interval.ms", "1000")
-                .withProperty("group.streams.heartbeat.interval.ms", "1000"));
+                .withFastHeartbeats());
         StreamsApp.Setup direct = StreamsApp.Setup.of(cluster.bootstrap(), APPLICATION);
         cluster.createTopics(4, direct.topics().all().toArray(String[]::new));
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();

@@ -3,11 +3,13 @@ package dev.topoxy.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.testkit.Topologies;
+import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
@@ -38,6 +40,11 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
 
     static final String ALLOW_SAFE = "topology.changes: allow-safe";
     static final String CONFIRMED = "topology.changes.min.broker.version: 4.2.1";
+
+    /** Returns a shared broker on which each step of a deployment takes one second instead of five. */
+    static KafkaCluster sharedBroker(String release) {
+        return SharedBrokers.of(ClusterSpec.of(release).withFastHeartbeats());
+    }
 
     /** Creates the topics of all versions. */
     static DeployedApplication create(KafkaCluster cluster, String name, Map<String, String> settings) {

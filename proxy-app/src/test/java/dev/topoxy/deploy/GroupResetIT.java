@@ -111,6 +111,7 @@ class GroupResetIT {
 
     private static ClusterSpec compacting(String release) {
         return ClusterSpec.of(release)
+                .withFastHeartbeats()
                 .withProperty("offsets.topic.num.partitions", "1")
                 .withProperty("log.cleaner.backoff.ms", "200");
     }
@@ -169,6 +170,7 @@ class GroupResetIT {
     @Test
     void a_reset_that_the_brokers_would_reject_is_reported_before_the_old_version_stops() throws Exception {
         ClusterSpec spec = ClusterSpec.of(DeployedApplication.BROKER_VERSION)
+                .withFastHeartbeats()
                 .withProperty("group.min.session.timeout.ms", "46001")
                 .withProperty("group.max.session.timeout.ms", "46002");
         try (KafkaCluster cluster = KafkaCluster.start(spec)) {
@@ -187,6 +189,7 @@ class GroupResetIT {
     @Test
     void idle_partitions_keep_their_offsets_although_the_broker_cleans_up_during_the_handover() throws Exception {
         ClusterSpec spec = ClusterSpec.of(DeployedApplication.BROKER_VERSION)
+                .withFastHeartbeats()
                 .withProperty("offsets.retention.minutes", "1")
                 .withProperty("offsets.retention.check.interval.ms", "5");
         try (KafkaCluster cluster = KafkaCluster.start(spec)) {

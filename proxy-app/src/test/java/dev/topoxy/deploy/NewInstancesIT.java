@@ -10,7 +10,6 @@ import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
-import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +29,7 @@ class NewInstancesIT {
     @TempDir
     Path directory;
 
-    private final KafkaCluster cluster = SharedBrokers.of(DeployedApplication.BROKER_VERSION);
+    private final KafkaCluster cluster = DeployedApplication.sharedBroker(DeployedApplication.BROKER_VERSION);
 
     @Test
     void two_unnamed_counts_that_swap_places_are_rejected_and_never_report_running() throws Exception {
@@ -41,7 +40,7 @@ class NewInstancesIT {
     @ParameterizedTest
     @ValueSource(strings = {KafkaArtifacts.V4_2_0, KafkaArtifacts.V4_2, KafkaArtifacts.V4_4})
     void the_same_holds_for_other_releases_of_the_broker(String release) throws Exception {
-        rejectSwappedCounts(SharedBrokers.of(release));
+        rejectSwappedCounts(DeployedApplication.sharedBroker(release));
     }
 
     private void rejectSwappedCounts(KafkaCluster brokers) throws Exception {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.ClassicApp;
 import dev.topoxy.testkit.ProxyProcess;
-import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +35,7 @@ class ProtocolSwitchIT {
     @Test
     void instances_are_replaced_one_by_one_through_sidecars_and_each_record_is_counted_once() throws Exception {
         DeployedApplication application = DeployedApplication.create(
-                SharedBrokers.of(DeployedApplication.BROKER_VERSION),
+                DeployedApplication.sharedBroker(DeployedApplication.BROKER_VERSION),
                 "switched",
                 Map.of("processing.guarantee", "exactly_once_v2"));
         // The old instances use no proxy, so that neither of these has ever seen one.

@@ -12,7 +12,6 @@ import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.RawMember;
-import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
 import dev.topoxy.testkit.StreamsAppProcess.Application;
@@ -45,7 +44,7 @@ class RollingDeploymentIT {
     @TempDir
     Path directory;
 
-    private final KafkaCluster cluster = SharedBrokers.of(DeployedApplication.BROKER_VERSION);
+    private final KafkaCluster cluster = DeployedApplication.sharedBroker(DeployedApplication.BROKER_VERSION);
 
     @Test
     void instances_are_replaced_one_by_one_through_different_proxies_and_each_record_is_counted_once()
@@ -57,7 +56,7 @@ class RollingDeploymentIT {
     @ParameterizedTest
     @ValueSource(strings = {KafkaArtifacts.V4_2, KafkaArtifacts.V4_4})
     void the_same_holds_for_other_releases_of_the_broker(String release) throws Exception {
-        replaceOneByOne(SharedBrokers.of(release));
+        replaceOneByOne(DeployedApplication.sharedBroker(release));
     }
 
     private void replaceOneByOne(KafkaCluster brokers) throws Exception {

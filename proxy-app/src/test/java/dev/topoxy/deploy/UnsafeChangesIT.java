@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.filters.testkit.Topologies.Topics;
 import dev.topoxy.testkit.ProxyProcess;
-import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,8 +57,8 @@ class UnsafeChangesIT {
 
     @Test
     void each_is_rejected_with_its_cause_and_a_harmless_version_is_let_in() throws Exception {
-        DeployedApplication application =
-                DeployedApplication.create(SharedBrokers.of(DeployedApplication.BROKER_VERSION), "unsafe", SERDES);
+        DeployedApplication application = DeployedApplication.create(
+                DeployedApplication.sharedBroker(DeployedApplication.BROKER_VERSION), "unsafe", SERDES);
         try (ProxyProcess proxy = application.startProxy(directory, Duration.ofMinutes(30));
                 StreamsApp running = application.start(proxy, topics -> version(topics, Change.NONE))) {
             application.awaitDescription(proxy, "large");
