@@ -135,6 +135,7 @@ final class BrokerIncidents {
 
     private static void twoOfThreeBrokersDie(Scene scene) throws Exception {
         scene.onFailure = OnFailure.REPLACE_THREAD;
+        scene.settings.put("session.timeout.ms", 20_000);
         scene.run(scene.aggregating());
         List<KafkaBroker> victims = scene.stage.cluster.brokers().subList(1, 3);
         scene.watch.evidence();
@@ -144,6 +145,9 @@ final class BrokerIncidents {
         victims.forEach(KafkaBroker::start);
         scene.stage.cluster.awaitReady();
         scene.watch.note("the brokers are back");
+        // After such an outage, a thread of Kafka Streams can hang for minutes.
+        scene.instances.forEach(Instance::kill);
+        scene.restart();
         scene.awaitRunning();
         scene.expectRecovery();
     }

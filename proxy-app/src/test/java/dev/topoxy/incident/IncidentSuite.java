@@ -42,8 +42,11 @@ public final class IncidentSuite {
             .withProperty("group.streams.heartbeat.interval.ms", "3000")
             .withProperty("transaction.abort.timed.out.transaction.cleanup.interval.ms", "2000");
 
-    private static final ClusterSpec THREE_BROKERS =
-            ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2).withProperty("min.insync.replicas", "2");
+    /** Without a controller, nobody would remove dead brokers from the replicas, and requests would only hang. */
+    private static final ClusterSpec THREE_BROKERS = ClusterSpec.of(KafkaArtifacts.V4_3)
+            .withNodes(0, 1, 2)
+            .withOnlyController(0)
+            .withProperty("min.insync.replicas", "2");
 
     /** Those that take longest start first. */
     static final List<Incident> ALL = Stream.of(

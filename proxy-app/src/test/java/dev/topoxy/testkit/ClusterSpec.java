@@ -11,7 +11,8 @@ import java.util.Optional;
  * Specification of a test cluster. Each {@code with} method returns a changed copy.
  *
  * @param version one of {@link KafkaArtifacts}
- * @param nodeIds ids of the nodes; each node is both broker and controller
+ * @param nodeIds ids of the nodes; each node is a broker
+ * @param controllerIds ids of the nodes that are controllers as well
  * @param replicationFactor replication factor of internal topics, and the default for other topics
  * @param properties broker properties that override those of the test kit
  * @param sasl users, if clients must log in; the authorizer is then enabled and denies what no ACL allows
@@ -24,6 +25,7 @@ import java.util.Optional;
 public record ClusterSpec(
         String version,
         List<Integer> nodeIds,
+        List<Integer> controllerIds,
         int replicationFactor,
         Map<String, String> properties,
         Optional<BrokerSasl> sasl,
@@ -36,6 +38,7 @@ public record ClusterSpec(
 
     public ClusterSpec {
         nodeIds = List.copyOf(nodeIds);
+        controllerIds = List.copyOf(controllerIds);
         properties = Map.copyOf(properties);
         advertisedListeners = Map.copyOf(advertisedListeners);
         jvmArgs = List.copyOf(jvmArgs);
@@ -44,14 +47,24 @@ public record ClusterSpec(
     /** Returns a cluster of one node with id 0. */
     public static ClusterSpec of(String version) {
         return new ClusterSpec(
-                version, List.of(0), 1, Map.of(), Optional.empty(), Optional.empty(), Map.of(), List.of(), false);
+                version,
+                List.of(0),
+                List.of(0),
+                1,
+                Map.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                List.of(),
+                false);
     }
 
-    /** Sets the node ids. Internal topics get as many replicas as there are nodes, but at most three. */
+    /** Sets the ids of the nodes, which are all controllers. Internal topics get a replica on each, but at most three. */
     public ClusterSpec withNodes(int... ids) {
         List<Integer> nodes = Arrays.stream(ids).boxed().toList();
         return new ClusterSpec(
                 version,
+                nodes,
                 nodes,
                 Math.min(3, nodes.size()),
                 properties,
@@ -62,15 +75,40 @@ public record ClusterSpec(
                 linked);
     }
 
+    /** Leaves one controller, so that it keeps working if all other nodes die. */
+    public ClusterSpec withOnlyController(int id) {
+        return new ClusterSpec(
+                version,
+                nodeIds,
+                List.of(id),
+                replicationFactor,
+                properties,
+                sasl,
+                pluginJar,
+                advertisedListeners,
+                jvmArgs,
+                linked);
+    }
+
     public ClusterSpec withReplicationFactor(int factor) {
         return new ClusterSpec(
-                version, nodeIds, factor, properties, sasl, pluginJar, advertisedListeners, jvmArgs, linked);
+                version,
+                nodeIds,
+                controllerIds,
+                factor,
+                properties,
+                sasl,
+                pluginJar,
+                advertisedListeners,
+                jvmArgs,
+                linked);
     }
 
     public ClusterSpec withProperty(String name, String value) {
         return new ClusterSpec(
                 version,
                 nodeIds,
+                controllerIds,
                 replicationFactor,
                 with(properties, name, value),
                 sasl,
@@ -93,6 +131,7 @@ public record ClusterSpec(
         return new ClusterSpec(
                 version,
                 nodeIds,
+                controllerIds,
                 replicationFactor,
                 properties,
                 Optional.of(security),
@@ -112,6 +151,7 @@ public record ClusterSpec(
         return new ClusterSpec(
                 version,
                 nodeIds,
+                controllerIds,
                 replicationFactor,
                 properties,
                 sasl,
@@ -126,6 +166,7 @@ public record ClusterSpec(
         return new ClusterSpec(
                 version,
                 nodeIds,
+                controllerIds,
                 replicationFactor,
                 properties,
                 sasl,
@@ -147,6 +188,7 @@ public record ClusterSpec(
         return new ClusterSpec(
                 version,
                 nodeIds,
+                controllerIds,
                 replicationFactor,
                 properties,
                 sasl,
@@ -159,7 +201,16 @@ public record ClusterSpec(
     /** Adds a listener that advertises the {@link KafkaBroker#linkPort} of each broker. */
     public ClusterSpec withLinks() {
         return new ClusterSpec(
-                version, nodeIds, replicationFactor, properties, sasl, pluginJar, advertisedListeners, jvmArgs, true);
+                version,
+                nodeIds,
+                controllerIds,
+                replicationFactor,
+                properties,
+                sasl,
+                pluginJar,
+                advertisedListeners,
+                jvmArgs,
+                true);
     }
 
     private static Map<String, String> with(Map<String, String> map, String name, String value) {

@@ -37,7 +37,8 @@ public final class KafkaCluster implements AutoCloseable {
             Path home = directory.resolve("node-" + nodeId);
             brokers.add(new KafkaBroker(spec, nodeId, ports(nodeId), home, clusterId));
         }
-        String voters = brokers.stream()
+        String voters = spec.controllerIds().stream()
+                .map(this::broker)
                 .map(broker -> broker.nodeId() + "@" + broker.address(KafkaBroker.CONTROLLER))
                 .collect(Collectors.joining(","));
         brokers.forEach(broker -> broker.writeProperties(voters));
@@ -47,7 +48,9 @@ public final class KafkaCluster implements AutoCloseable {
         Map<String, Integer> ports = new LinkedHashMap<>();
         ports.put(KafkaBroker.CLIENT, FreePorts.one());
         ports.put(KafkaBroker.INTERNAL, FreePorts.one());
-        ports.put(KafkaBroker.CONTROLLER, FreePorts.one());
+        if (spec.controllerIds().contains(nodeId)) {
+            ports.put(KafkaBroker.CONTROLLER, FreePorts.one());
+        }
         if (spec.linked()) {
             ports.put(KafkaBroker.LINKED, FreePorts.one());
             ports.put(KafkaBroker.LINK, FreePorts.one());

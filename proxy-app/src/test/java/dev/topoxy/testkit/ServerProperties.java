@@ -22,7 +22,7 @@ final class ServerProperties {
     static String of(ClusterSpec spec, int nodeId, String voters, Map<String, Integer> ports, String logDirectory) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("node.id", Integer.toString(nodeId));
-        all.put("process.roles", "broker,controller");
+        all.put("process.roles", spec.controllerIds().contains(nodeId) ? "broker,controller" : "broker");
         all.put("controller.quorum.voters", voters);
         all.put("controller.listener.names", KafkaBroker.CONTROLLER);
         all.put("inter.broker.listener.name", KafkaBroker.INTERNAL);
@@ -73,6 +73,9 @@ final class ServerProperties {
             boolean login = name.equals(KafkaBroker.CLIENT) && spec.sasl().isPresent();
             protocols.add(name + ":" + (login ? "SASL_PLAINTEXT" : "PLAINTEXT"));
         });
+        if (!spec.controllerIds().contains(nodeId)) {
+            protocols.add(KafkaBroker.CONTROLLER + ":PLAINTEXT");
+        }
         all.put("listeners", String.join(",", listeners));
         all.put("advertised.listeners", String.join(",", advertised));
         all.put("listener.security.protocol.map", String.join(",", protocols));
