@@ -71,6 +71,8 @@ final class GroupIncidents {
                 throw new IllegalStateException("The database has closed the connection");
             }
         }));
+        // A thread that dies before the first reports of its process can go unnoticed.
+        scene.watch.expectQuiet(Duration.ofSeconds(40));
         fails.set(true);
         scene.watch.expectOnce("thread_died");
         scene.expectRecovery();
