@@ -182,7 +182,10 @@ public final class Applications {
 
     /** Returns why the status of an application is unknown, as sentences for the user. */
     public String whyUnknown(Application application) {
-        return snapshots.shortage().orElseGet(() -> UnknownStatus.reason(application));
+        return snapshots
+                .shortage()
+                .or(() -> snapshots.whyMembersUnknown(application.name()))
+                .orElseGet(() -> UnknownStatus.reason(application));
     }
 
     /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */

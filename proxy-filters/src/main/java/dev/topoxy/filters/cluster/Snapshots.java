@@ -122,10 +122,19 @@ final class Snapshots {
 
     /** Returns false while members of a group may have been dropped for lack of memory. */
     boolean knowsMembers(String name) {
-        if (share.isFull() || share.part(HeapPart.SUMMARIES).isFull()) {
-            return false;
+        return whyMembersUnknown(name).isEmpty();
+    }
+
+    /** Returns why members of a group may have been dropped, and what to do. */
+    Optional<String> whyMembersUnknown(String name) {
+        if (share.isFull()) {
+            return share.shortage();
         }
-        return !share.part(HeapPart.PLAIN_CONSUMERS).isFull() || isStreams(fleet.membership(name));
+        return share.part(HeapPart.SUMMARIES)
+                .shortage()
+                .or(() -> share.part(HeapPart.PLAIN_CONSUMERS)
+                        .shortage()
+                        .filter(any -> !isStreams(fleet.membership(name))));
     }
 
     private static boolean isStreams(Membership membership) {

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.group.Membership;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,15 +58,20 @@ public final class Diagnosis {
         return ErrorDiagnosis.withOutages(application, found);
     }
 
-    /** Returns whether there is evidence that the application runs, and that records are processed or none wait. */
+    /** Returns whether there is evidence that the application runs, and that it keeps up with all its partitions. */
     public static boolean isWorking(Application application) {
         return application.observed().isComplete()
                 && (application.hasLiveMembers()
                         || (application.membership().equals(Membership.NONE) && !isStopped(application)))
-                // A client that reads the same records again and again reports a rate, too.
-                && (application.offsets().isKeepingUp(application.time())
-                        || (application.offsets().lag().isEmpty()
-                                && application.consumedPerSecond().orElse(0) > 0));
+                && isKeepingUp(application);
+    }
+
+    /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */
+    private static boolean isKeepingUp(Application application) {
+        GroupOffsets offsets = application.offsets();
+        return offsets.partitions().isEmpty()
+                ? application.consumedPerSecond().orElse(0) > 0
+                : offsets.isKeepingUp(application.time());
     }
 
     /** Returns whether there is evidence that no instance has run for about a minute. */

@@ -6,6 +6,8 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
@@ -38,7 +40,10 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the texts that operators read about the problems of the application {@code shop}. */
 class DiagnosisTest {
@@ -79,6 +84,21 @@ class DiagnosisTest {
     void a_rate_is_no_evidence_of_health_if_the_offsets_stand_still() {
         assertThat(Diagnosis.isWorking(shop())).isTrue();
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, NOW.minusSeconds(120), NOW));
+        assertThat(Diagnosis.isWorking(shop())).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNATTENDED", "UNKNOWN", "REBALANCING"})
+    void the_rate_in_one_partition_is_no_evidence_of_health_in_another(PartitionState state) {
+        PartitionOffsets current = Offsets.partition("payments", 0, 2_000, 2_000, NOW, NOW);
+        offsets = Offsets.group(current);
+        assertThat(Diagnosis.isWorking(shop())).isTrue();
+
+        offsets = Offsets.group(
+                current,
+                PartitionOffsets.builder(new TopicPartition("payments", 1), state)
+                        .build());
+
         assertThat(Diagnosis.isWorking(shop())).isFalse();
     }
 
