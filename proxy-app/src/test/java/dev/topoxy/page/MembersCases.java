@@ -36,6 +36,26 @@ abstract class MembersCases extends PageCases {
     }
 
     @Test
+    void a_silent_consumer_stays_in_the_total_and_is_not_said_to_use_another_proxy() {
+        open("");
+        String app = """
+                {application: 'mailer', kind: 'consumer', time: '2026-01-01T00:10:00Z', instances: {seen: 1, total: 2},
+                  topics: [], nodes: [], stores: [], taskStates: [], problems: [], rebalances: [], members: [
+                    {member: 'a', instance: 'mailer-0', active: [], memberState: 'running'},
+                    {member: 'b', instance: 'mailer-1', active: [], memberState: 'silent'}]}
+                """;
+        assertThat(rendered("views/members.js", "Members", "{cluster: 'prod-eu', params: {}, app: " + app + "}"))
+                .contains("1 of 2 consumers seen. The other is silent.", "mailer-1 silent")
+                .doesNotContain("other proxies");
+        assertThat(rendered(
+                        "views/application.js",
+                        "Application",
+                        "{cluster: 'prod-eu', route: {application: 'mailer', params: {}}, live: {data: " + app + "}}"))
+                .contains("Consumers1 of 2");
+        assertQuiet();
+    }
+
+    @Test
     void instances_with_the_same_client_id_are_shown_separately() {
         open("");
         String properties = """

@@ -39,6 +39,10 @@ function StreamsFigures({app}) {
     </${Figure}>`;
 }
 
+function Consumers({seen, total}) {
+  return html`<${Figure} name="Consumers" value=${seen}>${total > seen && html` <small>of ${total}</small>`}</${Figure}>`;
+}
+
 function Figures({app}) {
   const critical = app.status === 'critical' && app.lagOverdue > 0;
   const growing = app.lagPerMinute > Math.max(60, app.lag / 50);
@@ -57,7 +61,7 @@ function Figures({app}) {
         ${growing && html` <${Icon} name="arrowUp" />`}
       </${Figure}>
       <${Figure} name="Time behind" value=${app.lagMs} format=${waited} />
-      ${isConsumer ? html`<${Figure} name="Consumers" value=${app.instances.seen} />` : html`<${StreamsFigures} app=${app} />`}
+      ${isConsumer ? html`<${Consumers} ...${app.instances} />` : html`<${StreamsFigures} app=${app} />`}
     </dl>`;
 }
 

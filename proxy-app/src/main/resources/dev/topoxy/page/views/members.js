@@ -45,9 +45,12 @@ function usefulPeriod(history) {
   return first >= 0 && (history.lag.length - first) * history.intervalMs < PERIODS[0] * 60_000 ? PERIODS[0] : PERIODS[1];
 }
 
-function headline(instances, {kind, instances: {seen, total}}) {
+function headline(instances, {kind, partial, instances: {seen, total}}) {
   if (total > seen) {
-    return `${seen} of ${total} instances seen here. The others use other proxies.`;
+    const counted = `${seen} of ${total} ${kind === 'consumer' ? 'consumers' : 'instances'} seen`;
+    const silent = instances.some(({threads}) => threads.every(({memberState}) => memberState === 'silent'));
+    return !silent ? `${counted} here. The others use other proxies.`
+      : `${counted}. ${total - seen === 1 ? 'The other is' : 'The others are'} silent${partial ? ', or use other proxies' : ''}.`;
   }
   if (kind === 'consumer') {
     return plural(instances.length, 'consumer');
