@@ -1,6 +1,5 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.app.drawing.Diagram;
 import dev.topoxy.app.drawing.Dot;
 import dev.topoxy.app.drawing.Drawing;
@@ -8,6 +7,7 @@ import dev.topoxy.app.drawing.Mermaid;
 import dev.topoxy.app.drawing.Svg;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import java.util.Map;
 import java.util.function.Supplier;

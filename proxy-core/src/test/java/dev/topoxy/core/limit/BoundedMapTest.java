@@ -38,22 +38,22 @@ class BoundedMapTest {
     }
 
     @Test
-void evicting_an_entry_that_has_long_been_unused_is_no_shortage() {
-BoundedMap<String, byte[]> map = map(now::get);
-map.put("stale", new byte[6_000]);
-now.addAndGet(Duration.ofMinutes(16).toNanos());
+    void evicting_an_entry_that_has_long_been_unused_is_no_shortage() {
+        BoundedMap<String, byte[]> map = map(now::get);
+        map.put("stale", new byte[6_000]);
+        now.addAndGet(Duration.ofMinutes(16).toNanos());
 
-map.put("current", new byte[6_000]);
+        map.put("current", new byte[6_000]);
 
-assertThat(map.keys()).containsExactly("current");
-assertThat(share.shortage()).isEmpty();
+        assertThat(map.keys()).containsExactly("current");
+        assertThat(share.shortage()).isEmpty();
 
-map.put("next", new byte[6_000]);
+        map.put("next", new byte[6_000]);
 
-assertThat(share.shortage()).isPresent();
-}
+        assertThat(share.shortage()).isPresent();
+    }
 
-@Test
+    @Test
     void memory_is_reserved_until_an_entry_is_removed() {
         BoundedMap<String, byte[]> map = map(now::get);
         map.compute("a", known -> new byte[1_000]);

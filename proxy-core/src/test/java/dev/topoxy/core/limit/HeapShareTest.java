@@ -45,36 +45,38 @@ class HeapShareTest {
     }
 
     @Test
-void evidence_that_does_not_fit_into_its_part_is_a_shortage_of_the_share() {
-HeapShare share = new HeapShare("groups", 10_000, "Groups are missing");
+    void evidence_that_does_not_fit_into_its_part_is_a_shortage_of_the_share() {
+        HeapShare share = new HeapShare("groups", 10_000, "Groups are missing");
 
-assertThat(share.part(HeapPart.OFFSETS).part(HeapPart.PENDING_COMMITS).tryAcquire(1_000)).isFalse();
+        assertThat(share.part(HeapPart.OFFSETS).part(HeapPart.PENDING_COMMITS).tryAcquire(1_000))
+                .isFalse();
 
-assertThat(share.rejections()).isEqualTo(1);
-assertThat(share.isFull()).isFalse();
-assertThat(share.shortage()).contains("The heap share for groups is full. Commits in transactions may be missing. Raise -Xmx.");
-}
+        assertThat(share.rejections()).isEqualTo(1);
+        assertThat(share.isFull()).isFalse();
+        assertThat(share.shortage())
+                .contains("The heap share for groups is full. Commits in transactions may be missing. Raise -Xmx.");
+    }
 
-@Test
-void too_many_plain_consumers_are_counted_but_say_nothing_about_other_groups() {
-HeapShare share = HeapShare.ofBytes(10_000);
+    @Test
+    void too_many_plain_consumers_are_counted_but_say_nothing_about_other_groups() {
+        HeapShare share = HeapShare.ofBytes(10_000);
 
-assertThat(share.part(HeapPart.PLAIN_CONSUMERS).tryAcquire(9_000)).isFalse();
+        assertThat(share.part(HeapPart.PLAIN_CONSUMERS).tryAcquire(9_000)).isFalse();
 
-assertThat(share.rejections()).isEqualTo(1);
-assertThat(share.part(HeapPart.PLAIN_CONSUMERS).isFull()).isTrue();
-assertThat(share.shortage()).isEmpty();
-}
+        assertThat(share.rejections()).isEqualTo(1);
+        assertThat(share.part(HeapPart.PLAIN_CONSUMERS).isFull()).isTrue();
+        assertThat(share.shortage()).isEmpty();
+    }
 
-@Test
-void all_clusters_use_the_same_part() {
-HeapShare share = HeapShare.ofBytes(100);
+    @Test
+    void all_clusters_use_the_same_part() {
+        HeapShare share = HeapShare.ofBytes(100);
 
-assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isTrue();
-assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isFalse();
-}
+        assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isTrue();
+        assertThat(share.part(HeapPart.DOCUMENT_COPIES).tryAcquire(20)).isFalse();
+    }
 
-@Test
+    @Test
     void a_rejection_is_a_shortage_with_its_effect_and_its_fix() {
         HeapShare share = new HeapShare("groups", 100, "Groups are missing");
 

@@ -40,7 +40,7 @@ record MemberFacts(List<MemberChange> changes, Map<String, Instant> lastSeen) {
                         .flatMap(part -> part.changes.stream())
                         .distinct()
                         // The changes of a member within one millisecond have passed one proxy, and keep their order.
-.sorted(Comparator.comparing(MemberChange::time).thenComparing(MemberChange::member))
+                        .sorted(Comparator.comparing(MemberChange::time).thenComparing(MemberChange::member))
                         .toList(),
                 lastSeen);
     }
@@ -62,7 +62,8 @@ record MemberFacts(List<MemberChange> changes, Map<String, Instant> lastSeen) {
     }
 
     MemberFacts with(MemberChange change) {
-        return new MemberFacts(Stream.concat(changes.stream(), Stream.of(change)).toList(), lastSeen);
+        return new MemberFacts(
+                Stream.concat(changes.stream(), Stream.of(change)).toList(), lastSeen);
     }
 
     Optional<MemberChange> lastOf(String member) {
