@@ -122,8 +122,15 @@ final class GroupTraffic {
         throttling.merge(delay.operation(), delay, Throttling::then);
     }
 
-    synchronized void committed(String transactionalId, Instant now) {
-        transactions = transactions.withCommit(transactionalId, now);
+    void committed(String transactionalId, Instant now) {
+        boolean isNewProducer;
+        synchronized (this) {
+            isNewProducer = !transactions.lastCommits().containsKey(transactionalId);
+            transactions = transactions.withCommit(transactionalId, now);
+        }
+        if (isNewProducer) {
+            grown.run();
+        }
     }
 
     void aborted(Transactions.Abort abort) {

@@ -3,25 +3,39 @@ package dev.topoxy.filters.traffic;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * How the transactions of an application have ended.
  *
  * @param committed the number of committed transactions
  * @param aborts the latest transactions that were not committed, oldest first
+ * @param lastCommits the last commit of each of the latest producers, by transactional id
  */
-public record Transactions(long committed, Optional<Instant> lastCommit, List<Abort> aborts) {
-    public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of());
+public record Transactions(
+        long committed, Optional<Instant> lastCommit, List<Abort> aborts, Map<String, Instant> lastCommits) {
+
+    public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of(), Map.of());
 
     private static final int MAX_ABORTS = 50;
+    private static final int MAX_PRODUCERS = 50;
     private static final int SAMPLE_SECONDS = 5;
 
     public Transactions {
         aborts = latest(aborts.size() > MAX_ABORTS ? sampled(aborts) : aborts);
+        lastCommits = lastCommits.size() <= MAX_PRODUCERS
+                ? Map.copyOf(lastCommits)
+                : lastCommits.entrySet().stream()
+                        .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
+                        .limit(MAX_PRODUCERS)
+                        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /**
@@ -35,6 +49,17 @@ public record Transactions(long committed, Optional<Instant> lastCommit, List<Ab
             String transactionalId, String instance, Instant time, long timeoutMillis, boolean committedSince) {
         public boolean timedOut() {
             return timeoutMillis > 0;
+        }
+
+        /**
+         * Returns this abort in the light of a commit of its producer, or empty if that refutes it. A proxy that carries the
+         * writes of a producer, but not its commits, takes all of its transactions for a single long one.
+         */
+        private Optional<Abort> given(Instant commit) {
+            if (commit.isAfter(time)) {
+                return Optional.of(new Abort(transactionalId, instance, time, timeoutMillis, true));
+            }
+            return commit.plusMillis(timeoutMillis / 2).isAfter(time) ? Optional.empty() : Optional.of(this);
         }
     }
 
@@ -52,13 +77,20 @@ public record Transactions(long committed, Optional<Instant> lastCommit, List<Ab
 
     /** Merges what several proxies have seen. */
     static Transactions of(List<Transactions> all) {
+        Map<String, Instant> commits = all.stream()
+                .flatMap(each -> each.lastCommits.entrySet().stream())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, Map.Entry::getValue, BinaryOperator.maxBy(Instant::compareTo)));
         return new Transactions(
                 all.stream().mapToLong(Transactions::committed).sum(),
                 all.stream().flatMap(each -> each.lastCommit.stream()).max(Comparator.naturalOrder()),
                 all.stream()
                         .flatMap(each -> each.aborts.stream())
+                        .flatMap(abort ->
+                                abort.given(commits.getOrDefault(abort.transactionalId, Instant.EPOCH)).stream())
                         .sorted(Comparator.comparing(Abort::time))
-                        .toList());
+                        .toList(),
+                commits);
     }
 
     Transactions withCommit(String transactionalId, Instant time) {
@@ -66,12 +98,14 @@ public record Transactions(long committed, Optional<Instant> lastCommit, List<Ab
         updated.replaceAll(abort -> abort.committedSince || !abort.transactionalId.equals(transactionalId)
                 ? abort
                 : new Abort(transactionalId, abort.instance, abort.time, abort.timeoutMillis, true));
-        return new Transactions(committed + 1, Optional.of(time), updated);
+        Map<String, Instant> commits = new HashMap<>(lastCommits);
+        commits.put(transactionalId, time);
+        return new Transactions(committed + 1, Optional.of(time), updated, commits);
     }
 
     Transactions with(Abort abort) {
         List<Abort> more = new ArrayList<>(aborts);
         more.add(abort);
-        return new Transactions(committed, lastCommit, more);
+        return new Transactions(committed, lastCommit, more, lastCommits);
     }
 }

@@ -27,6 +27,7 @@ import dev.topoxy.filters.traffic.Operation;
 import dev.topoxy.filters.traffic.Transactions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -320,7 +321,7 @@ class ErrorDiagnosisTest {
         GroupErrors errors = new GroupErrors(
                 List.of(),
                 List.of(),
-                new Transactions(0, Optional.empty(), aborts),
+                new Transactions(0, Optional.empty(), aborts, Map.of()),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),

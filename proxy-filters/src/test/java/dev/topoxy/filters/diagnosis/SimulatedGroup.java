@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -190,7 +191,7 @@ public final class SimulatedGroup {
                 new GroupErrors(
                         List.of(),
                         List.of(),
-                        new Transactions(0, Optional.empty(), aborts),
+                        new Transactions(0, Optional.empty(), aborts, Map.of()),
                         List.of(),
                         Optional.empty(),
                         Optional.empty(),
