@@ -36,6 +36,9 @@ final class OffsetSources {
     private final GroupFacts merged;
     private final boolean hasOthers;
 
+    /** Whether this proxy exports the partitions of which none has facts. */
+    private final boolean exportsUnseen;
+
     /** The partitions to which another proxy is closer, and those of them for which such a proxy can ask. */
     private final Map<TopicPartition, PartitionFacts> ofOthers = new HashMap<>();
 
@@ -54,6 +57,9 @@ final class OffsetSources {
         this.own = own;
         hasOthers = !others.isEmpty() || !gone.isEmpty();
 
+        exportsUnseen = others.stream()
+                .filter(other -> !other.partitions().isEmpty())
+                .allMatch(other -> !own.partitions().isEmpty() && own.proxy() > other.proxy());
         merged = GroupFacts.merge(
                 Stream.of(Stream.of(own), others.stream(), gone.stream().map(GroupFacts::withoutProxy))
                         .flatMap(parts -> parts)
@@ -106,7 +112,7 @@ final class OffsetSources {
 
     /** Returns whether no other proxy exports a partition. One of those that have carried it does. */
     boolean exports(TopicPartition partition) {
-        return !exportedByOthers.contains(partition);
+        return !exportedByOthers.contains(partition) && (exportsUnseen || ownPartitions.containsKey(partition));
     }
 
     /** Returns whether no closer proxy can ask the brokers for a partition. */

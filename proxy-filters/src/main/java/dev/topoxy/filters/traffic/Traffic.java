@@ -150,8 +150,9 @@ public final class Traffic implements Feature {
         }
         members.forEach(member -> attribution.accepted(groupId, ClientName.of(member.clientId()), member.source()));
         Set<String> inputs = use.inputs();
-        boolean hasNews = balanced && inputs.stream().anyMatch(input -> knowsBetter(input, use));
-        if (hasNews || store.find(groupId) != null || members.stream().anyMatch(store::isStranger)) {
+        boolean hasNews = members.stream().anyMatch(store::isStranger)
+                || (balanced && inputs.stream().anyMatch(input -> knowsBetter(input, use)));
+        if (hasNews || store.find(groupId) != null) {
             GroupTraffic group = store.group(groupId);
             group.learn(errors, inputs, names);
             members.forEach(member -> store.adopt(ClientName.of(member.clientId()), member.source(), names, now));
