@@ -36,7 +36,7 @@
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
-        <test.long.forks>4</test.long.forks>
+        <test.long.forks>3</test.long.forks>
 
         <!-- Fuzz targets find leaks with a separate allocator that counts buffers exactly. -->
         <fuzz.jvm.args>-Dio.netty.leakDetection.level=disabled -Xmx1g</fuzz.jvm.args>
