@@ -11,6 +11,6 @@ class RecordedIncidentsTest {
     Stream<DynamicTest> each_recording_gets_its_cause_in_time_and_no_other_alarm() {
         return RecordingFiles.PROJECT.names().stream()
                 .filter(Selection::includes)
-                .map(name -> Selection.test(name, name, Plan::asRecorded));
+                .map(name -> Selection.test(name, name, Plan::asRecorded, Replay::assertRight));
     }
 }

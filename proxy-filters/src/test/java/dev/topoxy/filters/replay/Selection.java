@@ -1,5 +1,6 @@
 package dev.topoxy.filters.replay;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,14 +24,14 @@ final class Selection {
     }
 
     /** Returns the test of a replay. A selected one prints its journal. */
-    static DynamicTest test(String title, String recording, Function<Tape, Plan> planner) {
+    static DynamicTest test(String title, String recording, Function<Tape, Plan> planner, Consumer<Replay> check) {
         return DynamicTest.dynamicTest(title, () -> {
             Tape tape = Tape.named(recording);
             Replay replay = Replay.play(tape, planner.apply(tape));
             if (!SELECTED.isEmpty()) {
                 System.out.println(replay.journal());
             }
-            replay.assertRight();
+            check.accept(replay);
         });
     }
 }
