@@ -1,6 +1,5 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.filters.application.MemberChange.Type;
 import dev.topoxy.filters.application.MemberHistory.Run;
 import dev.topoxy.filters.group.Trigger;
 import java.time.Duration;
@@ -50,14 +49,14 @@ record MemberFacts(List<MemberChange> changes, Map<String, Instant> lastSeen) {
         List<MemberChange> changes = new ArrayList<>();
         Map<String, Instant> lastSeen = new HashMap<>();
         for (Run run : runs) {
-            changes.add(change(run, Type.JOINED, Trigger.STARTED, run.start()));
-            run.left().ifPresent(trigger -> changes.add(change(run, Type.LEFT, trigger, run.end())));
+            changes.add(change(run, MemberChange.Type.JOINED, Trigger.STARTED, run.start()));
+            run.left().ifPresent(trigger -> changes.add(change(run, MemberChange.Type.LEFT, trigger, run.end())));
             lastSeen.put(run.member(), run.end());
         }
         return new MemberFacts(changes, lastSeen);
     }
 
-    private static MemberChange change(Run run, Type type, Trigger trigger, Instant time) {
+    private static MemberChange change(Run run, MemberChange.Type type, Trigger trigger, Instant time) {
         return new MemberChange(type, trigger, run.client(), run.member(), time, run.leavesOnClose(), Duration.ZERO);
     }
 

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.application;
 
-import dev.topoxy.filters.application.MemberChange.Type;
 import dev.topoxy.filters.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.application.MemberHistory.Run;
 import dev.topoxy.filters.group.Trigger;
@@ -45,7 +44,7 @@ final class MemberHistoryBuilder {
 
     private void add(MemberChange change) {
         Optional<Run> earlier = last(run -> run.member().equals(change.member()));
-        if (change.type() != Type.JOINED) {
+        if (change.type() != MemberChange.Type.JOINED) {
             left(change, earlier);
         } else if (change.trigger() == Trigger.RETURNED) {
             // With the classic protocol, a client returns under a new member id.

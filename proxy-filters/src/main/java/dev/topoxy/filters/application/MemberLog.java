@@ -3,7 +3,6 @@ package dev.topoxy.filters.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.application.MemberChange.Type;
 import dev.topoxy.filters.application.MemberHistory.Client;
 import dev.topoxy.filters.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.application.MemberHistory.Run;
@@ -96,11 +95,11 @@ public final class MemberLog {
             return;
         }
         if (event instanceof MemberEvent.Left left && left.trigger() != Trigger.REMOVED) {
-            add(origin, departure(origin, Type.LEFT, left.trigger()));
+            add(origin, departure(origin, MemberChange.Type.LEFT, left.trigger()));
         } else if (event instanceof MemberEvent.Rejected rejected
                 && rejected.error() == Errors.UNKNOWN_MEMBER_ID
                 && origin.protocol() != Protocol.CLASSIC) {
-            add(origin, departure(origin, Type.FENCED, Trigger.UNKNOWN));
+            add(origin, departure(origin, MemberChange.Type.FENCED, Trigger.UNKNOWN));
         } else if (event instanceof MemberEvent.Accepted accepted) {
             accepted.join().filter(MemberLog::matters).ifPresent(join -> add(origin, arrival(origin, join)));
         }
@@ -117,7 +116,7 @@ public final class MemberLog {
                 || (join.kind() != GroupKind.STREAMS
                         && join.profile().instanceId().isEmpty());
         return new MemberChange(
-                Type.JOINED,
+                MemberChange.Type.JOINED,
                 join.trigger(),
                 client(origin, join.profile()),
                 origin.memberId(),
@@ -126,7 +125,7 @@ public final class MemberLog {
                 join.rebalanceTimeout().orElse(Duration.ZERO));
     }
 
-    private MemberChange departure(Origin origin, Type type, Trigger trigger) {
+    private MemberChange departure(Origin origin, MemberChange.Type type, Trigger trigger) {
         return new MemberChange(
                 type,
                 trigger,
@@ -139,7 +138,7 @@ public final class MemberLog {
 
     private void add(Origin origin, MemberChange change) {
         // Any client can name any member in a request that fails. Its join may have passed another proxy.
-        if (change.type() == Type.FENCED && !mayBeMember(origin)) {
+        if (change.type() == MemberChange.Type.FENCED && !mayBeMember(origin)) {
             return;
         }
         change(origin.groupId(), known -> isRedundant(known, change) ? known : known.with(change));
@@ -151,7 +150,7 @@ public final class MemberLog {
         return Stream.concat(Stream.ofNullable(groups.get(origin.groupId())), others)
                 .flatMap(facts -> facts.lastOf(origin.memberId()).stream())
                 .max(Comparator.comparing(MemberChange::time))
-                .filter(last -> last.type() == Type.JOINED)
+                .filter(last -> last.type() == MemberChange.Type.JOINED)
                 .isPresent();
     }
 

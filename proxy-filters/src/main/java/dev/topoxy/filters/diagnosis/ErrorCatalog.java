@@ -36,6 +36,8 @@ public final class ErrorCatalog {
     }
 
     /**
+     * The meaning of one error.
+     *
      * @param patience how long the operation may fail without a success; not used for a repeated error
      */
     public record Entry(Pattern pattern, Patience patience, Problem.Kind kind, String title, String advice) {}
