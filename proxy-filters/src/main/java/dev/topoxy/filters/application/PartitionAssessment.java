@@ -20,6 +20,7 @@ final class PartitionAssessment {
             "The application has not committed an offset in some partitions that have records.";
     private static final String NO_OFFSETS = "Topoxy waits for its offsets.";
     private static final String NOT_BEGUN = "Its member has not begun to read it.";
+    private static final String NO_COMMIT_YET = "Records wait, and Topoxy has not seen a commit yet.";
     private static final String NO_MEMBER =
             "Records are overdue, and no member that uses a proxy is known to read them.";
 
@@ -67,7 +68,7 @@ final class PartitionAssessment {
         } else if (isHeld()) {
             return PartitionState.HELD;
         } else if (backlog.get().overdue() == 0) {
-            return PartitionState.CURRENT;
+            return figures.mayHaveWaitedLong() ? PartitionState.UNKNOWN : PartitionState.CURRENT;
         } else if (group.isRebalancing()) {
             return PartitionState.REBALANCING;
         }
@@ -105,6 +106,9 @@ final class PartitionAssessment {
 
     private String whyUnknown() {
         if (backlog.isPresent()) {
+            if (backlog.get().overdue() == 0) {
+                return NO_COMMIT_YET;
+            }
             return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
         }
         return whyOffsetsStayUnknown().orElse(NO_OFFSETS);

@@ -200,6 +200,13 @@ final class PartitionFigures {
         return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
     }
 
+    /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
+    boolean mayHaveWaitedLong() {
+        return position.isCommit()
+                && progress.advancedAt() == Uptime.NEVER
+                && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
+    }
+
     private boolean mayBeMarkers() {
         return facts.fetch().isEmpty() && records() <= Position.LIKELY_MARKERS;
     }

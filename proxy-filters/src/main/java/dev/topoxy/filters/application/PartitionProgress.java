@@ -44,6 +44,7 @@ final class PartitionProgress {
     private long offset = -1;
     private long seek = -1;
     private long lastStable = -1;
+    private long firstEnd = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
     private long advancedAt = Uptime.NEVER;
@@ -88,6 +89,7 @@ final class PartitionProgress {
         copy.offset = offset;
         copy.seek = seek;
         copy.lastStable = lastStable;
+        copy.firstEnd = firstEnd;
         copy.lastMove = lastMove;
         copy.movedAt = movedAt;
         copy.advancedAt = advancedAt;
@@ -191,6 +193,7 @@ final class PartitionProgress {
 
     /** Adds the latest bounds of the log, and the position of the group if it is exact. */
     void sample(PartitionFacts.Log log, boolean isWaiting, Move move, GroupSituation group) {
+        firstEnd = firstEnd < 0 ? log.end() : firstEnd;
         long knownAt = group.now().toMillis(log.knownAt());
         ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
         ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
@@ -258,6 +261,11 @@ final class PartitionProgress {
     /** Returns the first offset that the group has not processed and that may hold a record, or -1. */
     long offset() {
         return offset;
+    }
+
+    /** Returns the end of the log when it was first seen. Earlier records may be of any age. */
+    long firstEnd() {
+        return firstEnd;
     }
 
     Move lastMove() {

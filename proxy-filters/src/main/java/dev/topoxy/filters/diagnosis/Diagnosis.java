@@ -2,6 +2,7 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.group.Membership;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,9 +62,15 @@ public final class Diagnosis {
     /** Returns whether there is evidence that the application runs, and that it keeps up with all its partitions. */
     public static boolean isWorking(Application application) {
         return application.observed().isComplete()
+                && !followsPause(application)
                 && (application.hasLiveMembers()
                         || (application.membership().equals(Membership.NONE) && !isStopped(application)))
                 && isKeepingUp(application);
+    }
+
+    /** Returns whether a proxy was paused so recently that no new problem is reported. */
+    static boolean followsPause(Application application) {
+        return !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
     }
 
     /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */

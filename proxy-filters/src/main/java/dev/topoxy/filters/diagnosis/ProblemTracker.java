@@ -3,7 +3,6 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,8 +45,7 @@ public final class ProblemTracker {
     public void update(Application application, List<Problem> found, Lineage lineage) {
         String name = application.name();
         ProblemHistory before = history(name);
-        boolean catchingUp =
-                !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+        boolean catchingUp = Diagnosis.followsPause(application);
         // While facts are missing, nothing shows that a problem has ended.
         Stream<Problem> kept = before.reported().stream()
                 .filter(problem -> !application.observed().isComplete()

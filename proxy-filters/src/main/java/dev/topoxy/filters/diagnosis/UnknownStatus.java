@@ -20,6 +20,8 @@ public final class UnknownStatus {
         return application
                 .observed()
                 .whyIncomplete()
+                .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
+                        .filter(any -> Diagnosis.followsPause(application)))
                 .or(() -> noMember(application))
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)

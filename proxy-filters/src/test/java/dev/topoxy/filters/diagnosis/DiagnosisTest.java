@@ -142,6 +142,7 @@ class DiagnosisTest {
                 .isEmpty();
         metrics.consume(minutesAgo -> 0);
         metrics.processes.clear();
+        offsets = Offsets.unknown("No login.");
         assertThat(only(Kind.STOPPED).title()).isEqualTo("Stopped 1 min ago");
     }
 
