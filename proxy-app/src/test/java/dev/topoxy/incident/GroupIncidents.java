@@ -140,7 +140,7 @@ final class GroupIncidents {
         scene.watch.expectQuiet(Duration.ofSeconds(30));
         scene.watch.expectFigure(Quantity.TASKS, 4, 4);
         scene.watch.expectFigure(Quantity.RUNNING_TASKS, 2, 2);
-        scene.watch.expectQuiet(Duration.ofSeconds(120));
+        scene.watch.expectQuiet(Duration.ofMinutes(2));
         scene.watch.expectFigure(Quantity.RUNNING_TASKS, 4, 4);
         scene.watch.awaitHealthy();
     }

@@ -51,7 +51,7 @@ final class QuietSituations {
         String clicks = "clicks." + scene.name;
         for (String topic : List.of(orders, clicks)) {
             scene.createTopic(topic, 2, Map.of());
-            var feeding = scene.every(Duration.ofSeconds(1), () -> {
+            var unusedFeeding = scene.every(Duration.ofSeconds(1), () -> {
                 for (int partition = 0; partition < 2; partition++) {
                     var unused = scene.stage.producer.send(
                             new ProducerRecord<>(topic, partition, "key-" + partition, "ordinary"));

@@ -137,7 +137,7 @@ final class RecordingWatch extends Watch {
     void expectQuiet(Duration time) {
         pass(time);
         long start = quietUntil;
-        for (Mark mark : marks) {
+        for (Mark mark : List.copyOf(marks)) {
             if (mark instanceof Mark.Quiet before && before.until() == quietUntil) {
                 start = before.at();
                 marks.remove(before);

@@ -64,7 +64,10 @@ abstract class AbstractApiTest {
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
     final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
     Optional<AdminServer> server = Optional.empty();
+
+    @SuppressWarnings("NullAway.Init") // set by serve
     StubbedModel.Running model;
+
     volatile Optional<Deployment> deployment = Optional.empty();
     volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
 

@@ -55,6 +55,7 @@ class ApplicationsTest {
         return Duration.between(ReportedMetrics.NOW, now).toNanos();
     }
 
+    @SuppressWarnings("NullAway.Init") // each test starts one
     private StubbedModel.Running model;
 
     /** Starts a proxy with these groups, and returns the applications as it shows them. */
@@ -147,7 +148,7 @@ class ApplicationsTest {
 
     @Test
     void listeners_and_the_log_learn_when_a_problem_starts_and_ends() {
-        Applications applications = applications(groups);
+        applications(groups);
         List<ProblemEvent> events = new ArrayList<>();
         model.subscribe(events::add);
         join("a");

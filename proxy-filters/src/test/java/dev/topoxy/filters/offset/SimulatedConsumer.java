@@ -110,6 +110,8 @@ final class SimulatedConsumer {
     private int lastCommit = -1;
     private Simulation.Proxy proxy;
     private Observers observers;
+
+    @SuppressWarnings("NullAway.Init") // set by the first connection
     private MemberEvent.Origin origin;
 
     SimulatedConsumer(Simulation world, String id, boolean isMember, List<TopicPartition> partitions) {

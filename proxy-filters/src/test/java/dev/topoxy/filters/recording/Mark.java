@@ -1,21 +1,20 @@
 package dev.topoxy.filters.recording;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 
 /** What the script of a scenario did or expects. Marks do not depend on what the proxy said during the recording. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "mark")
 @JsonSubTypes({
-    @Type(Mark.Fault.class),
-    @Type(Mark.Recovered.class),
-    @Type(Mark.Quiet.class),
-    @Type(Mark.Healthy.class),
-    @Type(Mark.Never.class),
-    @Type(Mark.Figure.class),
-    @Type(Mark.ProxyRestart.class),
-    @Type(Mark.Note.class)
+    @JsonSubTypes.Type(Mark.Fault.class),
+    @JsonSubTypes.Type(Mark.Recovered.class),
+    @JsonSubTypes.Type(Mark.Quiet.class),
+    @JsonSubTypes.Type(Mark.Healthy.class),
+    @JsonSubTypes.Type(Mark.Never.class),
+    @JsonSubTypes.Type(Mark.Figure.class),
+    @JsonSubTypes.Type(Mark.ProxyRestart.class),
+    @JsonSubTypes.Type(Mark.Note.class)
 })
 public sealed interface Mark {
 

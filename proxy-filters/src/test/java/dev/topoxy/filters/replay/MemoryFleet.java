@@ -26,6 +26,7 @@ final class MemoryFleet {
 
     private static final int MIN_INSYNC_REPLICAS = 2;
 
+    @SuppressWarnings("ArrayRecordComponent") // messages are never compared
     private record Message(String groupId, byte[] bytes, Member sender) {}
 
     private final Recording recording;

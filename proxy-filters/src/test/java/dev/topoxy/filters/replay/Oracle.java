@@ -10,7 +10,6 @@ import dev.topoxy.filters.recording.Mark.Quiet;
 import dev.topoxy.filters.recording.Mark.Recovered;
 import dev.topoxy.filters.recording.Recording;
 import dev.topoxy.filters.recording.Truth;
-import dev.topoxy.filters.replay.Violation.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +97,7 @@ final class Oracle {
         if (shown.status().isPresent()) {
             listedSince.putIfAbsent(shown.proxy(), shown.at());
         } else if (mustList(shown) || (isQuiet(shown.at()) && mustAnswer(shown) && allowance.hasHadTimeToList(shown))) {
-            report(shown, Type.NO_ANSWER, "the application");
+            report(shown, Violation.Type.NO_ANSWER, "the application");
         }
         checkAlarms(shown);
         faults.stream().filter(fault -> fault.began() <= shown.at()).forEach(fault -> checkFault(fault, shown));
@@ -108,7 +107,8 @@ final class Oracle {
             } else if (mark instanceof Mark.Never never && never.at() <= shown.at() && shown.at() <= never.until()) {
                 shown.problems().stream()
                         .filter(problem -> Plan.word(problem.kind()).equals(never.kind()))
-                        .forEach(problem -> report(shown, Type.WRONG_CAUSE, "never " + never.kind(), problem));
+                        .forEach(
+                                problem -> report(shown, Violation.Type.WRONG_CAUSE, "never " + never.kind(), problem));
             }
         }
     }
@@ -131,9 +131,9 @@ final class Oracle {
                 continue;
             }
             if (present.isEmpty()) {
-                report(shown, Type.FALSE_ALARM, "no alarm", alarm);
+                report(shown, Violation.Type.FALSE_ALARM, "no alarm", alarm);
             } else if (present.stream().noneMatch(trouble -> trouble.right.test(alarm.kind()))) {
-                report(shown, Type.WRONG_CAUSE, "only " + causesSoFar(shown) + " and effects", alarm);
+                report(shown, Violation.Type.WRONG_CAUSE, "only " + causesSoFar(shown) + " and effects", alarm);
             }
         }
     }
@@ -168,7 +168,7 @@ final class Oracle {
             boolean isDue = shown.at() >= allowance.deadline(fault, shown);
             if (shown.is(Status.HEALTHY)
                     && ((isDue && !allowance.isEvidenceLost(fault, shown)) || keepsRecordsWaiting(fault, shown.at()))) {
-                report(shown, Type.WRONG_HEALTHY, fault.kinds() + " since " + Plan.seconds(fault.at()));
+                report(shown, Violation.Type.WRONG_HEALTHY, fault.kinds() + " since " + Plan.seconds(fault.at()));
             } else if (isDue) {
                 leading.ifPresentOrElse(
                         problem -> checkWords(fault, shown, problem), () -> reportUnnamed(fault, shown));
@@ -186,7 +186,11 @@ final class Oracle {
         Named named = events.get(naming);
         if (leading.isPresent()) {
             if (named == Named.EARLIER) {
-                report(shown, Type.NAMED_TWICE, "the event of " + Plan.seconds(fault.at()) + " once", leading.get());
+                report(
+                        shown,
+                        Violation.Type.NAMED_TWICE,
+                        "the event of " + Plan.seconds(fault.at()) + " once",
+                        leading.get());
             } else if (named == null) {
                 checkWords(fault, shown, leading.get());
             }
@@ -204,18 +208,21 @@ final class Oracle {
                 && !allowance.excusesUnknown(shown)
                 && !allowance.isEvidenceLost(fault, shown)
                 && !allowance.cameTooLate(fault, shown, listedAt)) {
-            report(shown, Type.NOT_NAMED, fault.kinds() + " by " + Plan.seconds(allowance.deadline(fault, shown)));
+            report(
+                    shown,
+                    Violation.Type.NOT_NAMED,
+                    fault.kinds() + " by " + Plan.seconds(allowance.deadline(fault, shown)));
         }
     }
 
     private void checkWords(Fault fault, Shown shown, Problem problem) {
         fault.words().stream()
                 .filter(words -> !Shown.sentences(problem).contains(words))
-                .forEach(words -> report(shown, Type.WRONG_WORDS, "\"" + words + "\"", problem));
+                .forEach(words -> report(shown, Violation.Type.WRONG_WORDS, "\"" + words + "\"", problem));
         if (fault.offset() != Mark.NO_OFFSET
                 && !(problem.offset().equals(OptionalLong.of(fault.offset()))
                         && problem.command().orElse("").contains("--partition 0 --offset " + fault.offset()))) {
-            report(shown, Type.WRONG_WORDS, "offset " + fault.offset() + ", also in its command", problem);
+            report(shown, Violation.Type.WRONG_WORDS, "offset " + fault.offset() + ", also in its command", problem);
         }
     }
 
@@ -243,7 +250,7 @@ final class Oracle {
                 && !mayStillEnd
                 && !allowance.isCalming(shown)
                 && !allowance.excusesUnknown(shown)) {
-            report(shown, Type.NOT_HEALTHY, "healthy");
+            report(shown, Violation.Type.NOT_HEALTHY, "healthy");
         }
     }
 
@@ -255,17 +262,17 @@ final class Oracle {
         if (!isRight && !allowance.isCalming(shown)) {
             report(
                     shown,
-                    Type.WRONG_FIGURE,
+                    Violation.Type.WRONG_FIGURE,
                     Plan.word(figure.quantity()) + " from " + figure.min() + " to " + figure.max() + ", not "
                             + (value.isPresent() ? String.valueOf(value.getAsDouble()) : "unknown"));
         }
     }
 
-    private void report(Shown shown, Type type, String expected) {
+    private void report(Shown shown, Violation.Type type, String expected) {
         violations.accept(new Violation(shown.at(), type, describe(shown, expected)));
     }
 
-    private void report(Shown shown, Type type, String expected, Problem problem) {
+    private void report(Shown shown, Violation.Type type, String expected, Problem problem) {
         violations.accept(
                 new Violation(shown.at(), type, describe(shown, expected) + ". It says: " + Shown.sentences(problem)));
     }

@@ -10,7 +10,6 @@ import dev.topoxy.filters.recording.Recording;
 import dev.topoxy.filters.recording.RecordingFiles;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.replay.Plan.Disturbance;
-import dev.topoxy.filters.replay.Violation.Type;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -36,19 +35,19 @@ class ReplayTest {
     @Test
     void another_cause_is_wrong_and_does_not_name_the_fault() {
         assertThat(types(play(REJECTED, rejection("access_denied", REJECTION.bound(), List.of()))))
-                .containsExactly(Type.WRONG_CAUSE, Type.NOT_NAMED);
+                .containsExactly(Violation.Type.WRONG_CAUSE, Violation.Type.NOT_NAMED);
     }
 
     @Test
     void a_cause_after_its_bound_is_late() {
         assertThat(types(play(REJECTED, rejection("record_rejected", 1, List.of()))))
-                .containsAnyOf(Type.NOT_NAMED, Type.WRONG_HEALTHY);
+                .containsAnyOf(Violation.Type.NOT_NAMED, Violation.Type.WRONG_HEALTHY);
     }
 
     @Test
     void a_cause_needs_the_expected_words() {
         assertThat(types(play(REJECTED, rejection("record_rejected", REJECTION.bound(), List.of("another topic")))))
-                .containsExactly(Type.WRONG_WORDS);
+                .containsExactly(Violation.Type.WRONG_WORDS);
     }
 
     @Test
@@ -56,7 +55,7 @@ class ReplayTest {
         Recording silence = new Recording(
                 REJECTED.name(), REJECTED.start(), REJECTED.length(), true, List.of(), REJECTED.truths(), List.of());
 
-        assertThat(types(play(silence, new Mark.Quiet(0, silence.length())))).containsExactly(Type.NO_ANSWER);
+        assertThat(types(play(silence, new Mark.Quiet(0, silence.length())))).containsExactly(Violation.Type.NO_ANSWER);
     }
 
     @Test
@@ -65,9 +64,9 @@ class ReplayTest {
         long soon = REJECTION.at() + 2_000;
 
         assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.CRASH, soon))))
-                .doesNotContain(Type.NOT_NAMED);
+                .doesNotContain(Violation.Type.NOT_NAMED);
         assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.PAUSE, soon))))
-                .contains(Type.NOT_NAMED);
+                .contains(Violation.Type.NOT_NAMED);
     }
 
     @Test
@@ -136,7 +135,7 @@ class ReplayTest {
         return Replay.play(tape, Plan.asRecorded(tape));
     }
 
-    private static List<Type> types(Replay replay) {
+    private static List<Violation.Type> types(Replay replay) {
         return replay.violations().stream().map(Violation::type).toList();
     }
 }

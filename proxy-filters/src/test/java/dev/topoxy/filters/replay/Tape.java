@@ -27,7 +27,7 @@ final class Tape {
     private static @Nullable Tape latest;
 
     private final Recording recording;
-    private final Map<WireEvent, RoundTrip> tripOfFrame = new IdentityHashMap<>();
+    private final IdentityHashMap<WireEvent, RoundTrip> tripOfFrame = new IdentityHashMap<>();
     private final Map<Integer, List<RoundTrip>> tripsOfConnection = new HashMap<>();
     private final Map<ApiKeys, NavigableSet<Long>> responseTimes = new EnumMap<>(ApiKeys.class);
     private final Set<Integer> instances = new TreeSet<>();
