@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** A running proxy, and its API. */
 record Proxy(ProxyProcess process, ProxyApi api) {
 
     /** Starts a proxy with default settings, except for the store of a sidecar or a viewer. */
-    static Proxy start(String brokers, Mode mode, Map<String, String> environment, Path log) {
+    static Proxy start(
+            Optional<Path> otherRelease, String brokers, Mode mode, Map<String, String> environment, Path log) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String admin = "127.0.0.1:" + FreePorts.one();
         String yaml = """
@@ -34,6 +36,7 @@ record Proxy(ProxyProcess process, ProxyApi api) {
             Path config = Files.writeString(log.resolveSibling(log.getFileName() + ".yaml"), yaml);
             return new Proxy(
                     ProxyProcess.start(
+                            otherRelease,
                             List.of("--config", config.toString()),
                             environment,
                             mode == Mode.VIEWER ? admin : listen,

@@ -44,7 +44,11 @@ final class Stage implements AutoCloseable {
     /** Present while the scenes are recorded. */
     private Optional<TruthPoller> poller = Optional.empty();
 
+    /** The distribution of another release, which the second sidecar runs. */
+    private Optional<Path> otherRelease = Optional.empty();
+
     private final Map<String, String> proxyEnvironment;
+
     private final Map<Route, List<Proxy>> routes = new EnumMap<>(Route.class);
     private final List<Proxy> started = new CopyOnWriteArrayList<>();
 
@@ -70,6 +74,11 @@ final class Stage implements AutoCloseable {
         poller = Optional.of(new TruthPoller(cluster));
     }
 
+    /** Makes the second sidecar run another release. Call it before the sidecars start. */
+    synchronized void mixWith(Path distribution) {
+        otherRelease = Optional.of(distribution);
+    }
+
     /** Returns the source of the brokers' truth, if scenes are recorded. */
     synchronized Optional<TruthPoller> poller() {
         return poller;
@@ -86,7 +95,10 @@ final class Stage implements AutoCloseable {
         return routes.computeIfAbsent(route, first -> switch (route) {
             case PROXY -> List.of(start("proxy", KafkaBroker.INTERNAL, Mode.GATEWAY, proxyEnvironment));
             case SECURED -> List.of(start("secured", KafkaBroker.CLIENT, Mode.GATEWAY, Map.of()));
-            case SIDECARS -> List.of(sidecar("sidecar-0"), sidecar("sidecar-1"));
+            case SIDECARS ->
+                List.of(
+                        sidecar("sidecar-0"),
+                        start(otherRelease, "sidecar-1", KafkaBroker.INTERNAL, Mode.SIDECAR, Map.of()));
         });
     }
 
@@ -101,7 +113,13 @@ final class Stage implements AutoCloseable {
     }
 
     private Proxy start(String name, String listener, Mode mode, Map<String, String> environment) {
-        Proxy proxy = Proxy.start(cluster.bootstrap(listener), mode, environment, directory.resolve(name + ".log"));
+        return start(Optional.empty(), name, listener, mode, environment);
+    }
+
+    private Proxy start(
+            Optional<Path> release, String name, String listener, Mode mode, Map<String, String> environment) {
+        Proxy proxy =
+                Proxy.start(release, cluster.bootstrap(listener), mode, environment, directory.resolve(name + ".log"));
         started.add(proxy);
         return proxy;
     }

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -36,13 +36,18 @@ public final class ProxyProcess implements ProxyUnderTest {
     /** Only for a proxy that hangs. On a loaded machine, the two seconds of CPU time for a start can take a minute. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
+    private final Optional<Path> distribution;
     private final List<String> args;
+
     private final Map<String, String> environment;
     private final String listen;
     private final Path log;
     private ChildJvm jvm;
 
-    private ProxyProcess(List<String> args, Map<String, String> environment, String listen, Path log) {
+    private ProxyProcess(
+            Optional<Path> distribution, List<String> args, Map<String, String> environment, String listen, Path log) {
+        this.distribution = distribution;
+
         this.args = List.copyOf(args);
         this.environment = Map.copyOf(environment);
         this.listen = listen;
@@ -74,20 +79,29 @@ public final class ProxyProcess implements ProxyUnderTest {
      * @param environment variables to add to those of this JVM; TOPOXY_JVM_OPTS adds JVM options
      */
     public static ProxyProcess start(List<String> args, Map<String, String> environment, String listen, Path log) {
-        ProxyProcess proxy = new ProxyProcess(args, environment, listen, log);
+        return start(Optional.empty(), args, environment, listen, log);
+    }
+
+    /** Like {@link #start(List, Map, String, Path)}, but starts another build if its unpacked distribution is given. */
+    public static ProxyProcess start(
+            Optional<Path> otherBuild, List<String> args, Map<String, String> environment, String listen, Path log) {
+        Optional<Path> distribution = otherBuild.or(() -> Optional.ofNullable(System.getProperty("topoxy.distribution"))
+                .filter(home -> !home.isEmpty())
+                .map(Path::of));
+        ProxyProcess proxy = new ProxyProcess(distribution, args, environment, listen, log);
+
         proxy.awaitAccepting();
         return proxy;
     }
 
     private ChildJvm launch() {
-        String home = Objects.requireNonNullElse(System.getProperty("topoxy.distribution"), "");
-        if (home.isEmpty()) {
+        if (distribution.isEmpty()) {
             String options = "-XX:+UseSerialGC -Xms16m -Xmx1g " + environment.getOrDefault("TOPOXY_JVM_OPTS", "");
             return ChildJvm.start(new ChildJvm.Command(
                     "proxy", productClassPath(), List.of(options.strip().split(" +", -1)), MAIN_CLASS, args, log));
         }
         List<String> line =
-                new ArrayList<>(List.of(Path.of(home, "bin", "topoxy").toString()));
+                new ArrayList<>(List.of(distribution.get().resolve("bin/topoxy").toString()));
         line.addAll(args);
         Map<String, String> variables = new LinkedHashMap<>(Map.of("JAVA_HOME", System.getProperty("java.home")));
         variables.putAll(environment);

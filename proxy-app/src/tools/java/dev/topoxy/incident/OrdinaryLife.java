@@ -13,14 +13,17 @@ import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.ThreeBrokers;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -30,7 +33,7 @@ import org.awaitility.Awaitility;
 /** Runs healthy applications through all that happens on an ordinary day, and collects the alarms that Topoxy raises. */
 final class OrdinaryLife implements AutoCloseable {
 
-    private static final String USAGE = "usage: proxy-app/ordinary-life [--minutes N]";
+    private static final String USAGE = "usage: proxy-app/ordinary-life [--minutes N] [--beside DISTRIBUTION]";
     private static final ClusterSpec CLUSTER =
             ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2);
 
@@ -58,6 +61,7 @@ final class OrdinaryLife implements AutoCloseable {
     /** The first sighting of each alarm, by application, kind and start. */
     private final Map<String, String> alarms = new ConcurrentHashMap<>();
 
+    private Setup steady = STREAMS.times(3);
     private int round;
 
     /** Starts the cluster. Logs and what the API shows go to the directory. */
@@ -67,14 +71,25 @@ final class OrdinaryLife implements AutoCloseable {
     }
 
     public static void main(String[] args) throws Exception {
-        if (args.length != 0 && !(args.length == 2 && args[0].equals("--minutes") && args[1].matches("\\d{1,5}"))) {
+        Map<String, String> options = new HashMap<>();
+        for (int i = 0; i < args.length; i += 2) {
+            options.put(args[i], i + 1 < args.length ? args[i + 1] : "");
+        }
+        String minutes = Objects.requireNonNullElse(options.remove("--minutes"), "30");
+        Optional<Path> beside = Optional.ofNullable(options.remove("--beside")).map(Path::of);
+        if (!options.isEmpty()
+                || !minutes.matches("\\d{1,5}")
+                || beside.filter(home -> !Files.isExecutable(home.resolve("bin/topoxy")))
+                        .isPresent()) {
+
             System.err.println(USAGE);
             System.exit(2);
         }
         List<String> alarms;
         Path directory = Workspace.target("ordinary-life");
         try (OrdinaryLife life = new OrdinaryLife(directory, FakeClock.create(directory))) {
-            alarms = life.live(Duration.ofMinutes(args.length == 0 ? 30 : Long.parseLong(args[1])));
+            beside.ifPresent(life::mixWith);
+            alarms = life.live(Duration.ofMinutes(Long.parseLong(minutes)));
         }
         print(alarms.isEmpty() ? "PASSED: no alarm" : "FAILED:\n" + String.join("\n", alarms));
         System.exit(alarms.isEmpty() ? 0 : 1);
@@ -87,6 +102,12 @@ final class OrdinaryLife implements AutoCloseable {
             life.startApplications();
             life.play(life.recordedEvents(), Duration.ZERO);
         }
+    }
+
+    /** Spreads the applications of both protocols over a sidecar of this build and one of another release. */
+    private void mixWith(Path distribution) {
+        stage.mixWith(distribution);
+        steady = steady.sidecars();
     }
 
     /** Lets each event happen at least once, and returns the alarms. */
@@ -138,7 +159,7 @@ final class OrdinaryLife implements AutoCloseable {
     }
 
     private void startApplications() throws IOException {
-        fleets.add(scene("steady", STREAMS.times(3)));
+        fleets.add(scene("steady", steady));
         fleets.add(scene("transactional", CLASSIC.exactlyOnce().times(3).sidecars()));
         for (Scene scene : fleets) {
             // The broker waits for a closed member of the classic protocol for this long.
