@@ -181,13 +181,30 @@ final class ConnectionTraffic {
         return new OpenTransactions.Key(id, connection.client().id(), key());
     }
 
+    /** Records that the coordinator of a group has accepted offsets from a producer other than that of Kafka Streams. */
+    void offsetsAccepted(String id, String groupId) {
+        if (producer(id).commitsFor(groupId)) {
+            activeGroup(groupId).usesProducer(id);
+        }
+    }
+
+    /** Returns the traffic of a group whose members may all use other proxies, and has it shared with them. */
+    private GroupTraffic activeGroup(String groupId) {
+        GroupTraffic group = store.group(groupId);
+        group.active(link.role(), now());
+        return group;
+    }
+
     void transactionEnded(String id, boolean committed) {
         Producer ending = cluster.transactions().producer(producerKey(id));
         ending.ended();
         // Other than in Kafka Streams, the name of a producer does not show its application.
         GroupTraffic application = link.name().isStreams()
                 ? streamsApplication()
-                : ending.groupId().map(store::find).orElse(null);
+                : cluster.transactions()
+                        .groupOf(id, ending)
+                        .map(this::activeGroup)
+                        .orElse(null);
         if (application != null && committed) {
             application.committed(id, time());
         } else if (application != null && !ending.hasTimedOut()) {

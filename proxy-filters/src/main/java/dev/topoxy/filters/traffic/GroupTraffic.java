@@ -133,6 +133,13 @@ final class GroupTraffic {
         }
     }
 
+    void usesProducer(String transactionalId) {
+        synchronized (this) {
+            transactions = transactions.withProducer(transactionalId);
+        }
+        grown.run();
+    }
+
     void aborted(Transactions.Abort abort) {
         synchronized (this) {
             transactions = transactions.with(abort);

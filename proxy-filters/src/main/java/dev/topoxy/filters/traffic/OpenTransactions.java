@@ -28,9 +28,13 @@ public final class OpenTransactions {
     private final Attribution attribution;
     private final BoundedMap<Key, Producer> producers;
 
+    /** The group of each transactional id whose offsets pass another proxy. */
+    private final BoundedMap<String, String> groupsElsewhere;
+
     OpenTransactions(Attribution attribution, HeapShare share, LongSupplier nanoTime) {
         this.attribution = attribution;
         this.producers = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.groupsElsewhere = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
     /** Returns whose transaction holds back the last stable offset of a partition, if its first write has passed here. */
@@ -57,6 +61,16 @@ public final class OpenTransactions {
 
     Optional<Producer> find(Key key) {
         return Optional.ofNullable(producers.get(key));
+    }
+
+    /** Learns from other proxies for which group a producer commits offsets. */
+    void learn(String transactionalId, String groupId) {
+        groupsElsewhere.put(transactionalId, groupId);
+    }
+
+    /** Returns the group of a producer whose client id does not show it. Its offsets may pass any proxy. */
+    Optional<String> groupOf(String transactionalId, Producer producer) {
+        return producer.groupId.or(() -> Optional.ofNullable(groupsElsewhere.get(transactionalId)));
     }
 
     /** The current transaction of one producer. Times are milliseconds since the epoch. */
@@ -86,16 +100,14 @@ public final class OpenTransactions {
             this.grown = grown;
         }
 
-        /** Records the group whose offsets the coordinator has accepted from this producer. */
-        void commitsFor(String group) {
-            if (group.length() <= MAX_GROUP_CHARS && !group.equals(groupId.orElse(""))) {
+        /** Records the group whose offsets the coordinator has accepted from this producer. Returns whether that is news. */
+        boolean commitsFor(String group) {
+            boolean isNew = group.length() <= MAX_GROUP_CHARS && !group.equals(groupId.orElse(""));
+            if (isNew) {
                 groupId = Optional.of(group);
                 grown.run();
             }
-        }
-
-        Optional<String> groupId() {
-            return groupId;
+            return isNew;
         }
 
         /** Records a write. Allocates only for a partition that is new to this producer. */

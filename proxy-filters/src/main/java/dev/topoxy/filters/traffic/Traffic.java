@@ -138,6 +138,9 @@ public final class Traffic implements Feature {
      * @param balanced whether this proxy is one of several that share the connections of their clients
      */
     public void learn(String groupId, GroupErrors errors, TopicUse use, boolean balanced) {
+        if (balanced) {
+            errors.transactions().producers().forEach(id -> transactions.learn(id, groupId));
+        }
         Instant now = clock.instant();
         List<InstanceHeartbeats> members = errors.instances().stream()
                 .filter(instance -> instance.seen().isAfter(now.minus(RECENTLY)))

@@ -108,7 +108,7 @@ final class TransactionObservers {
         @Override
         public void elementEnded(Field array, Exchange exchange) {
             if (exchange.number(ERROR) == 0 && !client.link().name().isStreams()) {
-                client.producer(exchange.text(ID)).commitsFor(exchange.text(GROUP));
+                client.offsetsAccepted(exchange.text(ID), exchange.text(GROUP));
             }
         }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How the transactions of an application have ended.
@@ -18,18 +19,24 @@ import java.util.stream.Collectors;
  * @param committed the number of committed transactions
  * @param aborts the latest transactions that were not committed, oldest first
  * @param lastCommits the last commit of each of the latest producers, by transactional id
+ * @param producers the transactional ids that commit offsets for it, unless their client ids show the application
  */
 public record Transactions(
-        long committed, Optional<Instant> lastCommit, List<Abort> aborts, Map<String, Instant> lastCommits) {
+        long committed,
+        Optional<Instant> lastCommit,
+        List<Abort> aborts,
+        Map<String, Instant> lastCommits,
+        List<String> producers) {
 
-    public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of(), Map.of());
+    public static final Transactions NONE = new Transactions(0, Optional.empty(), List.of(), Map.of(), List.of());
 
     private static final int MAX_ABORTS = 50;
     private static final int MAX_PRODUCERS = 50;
     private static final int SAMPLE_SECONDS = 5;
 
     public Transactions {
-        aborts = latest(aborts.size() > MAX_ABORTS ? sampled(aborts) : aborts);
+        aborts = last(MAX_ABORTS, aborts.size() > MAX_ABORTS ? sampled(aborts) : aborts);
+        producers = last(MAX_PRODUCERS, producers);
         lastCommits = lastCommits.size() <= MAX_PRODUCERS
                 ? Map.copyOf(lastCommits)
                 : lastCommits.entrySet().stream()
@@ -71,8 +78,8 @@ public record Transactions(
                 .toList();
     }
 
-    private static List<Abort> latest(List<Abort> aborts) {
-        return List.copyOf(aborts.subList(Math.max(0, aborts.size() - MAX_ABORTS), aborts.size()));
+    private static <T> List<T> last(int count, List<T> all) {
+        return List.copyOf(all.subList(Math.max(0, all.size() - count), all.size()));
     }
 
     /** Merges what several proxies have seen. */
@@ -90,7 +97,12 @@ public record Transactions(
                                 abort.given(commits.getOrDefault(abort.transactionalId, Instant.EPOCH)).stream())
                         .sorted(Comparator.comparing(Abort::time))
                         .toList(),
-                commits);
+                commits,
+                all.stream()
+                        .flatMap(each -> each.producers.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     Transactions withCommit(String transactionalId, Instant time) {
@@ -100,12 +112,23 @@ public record Transactions(
                 : new Abort(transactionalId, abort.instance, abort.time, abort.timeoutMillis, true));
         Map<String, Instant> commits = new HashMap<>(lastCommits);
         commits.put(transactionalId, time);
-        return new Transactions(committed + 1, Optional.of(time), updated, commits);
+        return new Transactions(committed + 1, Optional.of(time), updated, commits, producers);
     }
 
     Transactions with(Abort abort) {
         List<Abort> more = new ArrayList<>(aborts);
         more.add(abort);
-        return new Transactions(committed, lastCommit, more, lastCommits);
+        return new Transactions(committed, lastCommit, more, lastCommits, producers);
+    }
+
+    Transactions withProducer(String transactionalId) {
+        return new Transactions(
+                committed,
+                lastCommit,
+                aborts,
+                lastCommits,
+                Stream.concat(producers.stream(), Stream.of(transactionalId))
+                        .distinct()
+                        .toList());
     }
 }

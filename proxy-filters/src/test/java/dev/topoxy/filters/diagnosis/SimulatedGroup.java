@@ -191,7 +191,7 @@ public final class SimulatedGroup {
                 new GroupErrors(
                         List.of(),
                         List.of(),
-                        new Transactions(0, Optional.empty(), aborts, Map.of()),
+                        new Transactions(0, Optional.empty(), aborts, Map.of(), List.of()),
                         List.of(),
                         Optional.empty(),
                         Optional.empty(),

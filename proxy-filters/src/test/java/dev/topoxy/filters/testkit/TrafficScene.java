@@ -92,6 +92,11 @@ public final class TrafficScene implements InstantSource {
 
     /** Lets the coordinator accept a client as a member of a group, with a subscription. */
     public void join(String group, RelayedConnection member, String... topics) {
+        join(traffic, group, member, topics);
+    }
+
+    /** Like {@link #join(String, RelayedConnection, String...)}, for the traffic of any proxy. */
+    public static void join(Traffic traffic, String group, RelayedConnection member, String... topics) {
         MemberEvent.Profile profile =
                 new MemberEvent.Profile(Optional.empty(), Optional.empty(), Optional.empty(), List.of(topics));
         MemberEvent.Join join = new MemberEvent.Join(

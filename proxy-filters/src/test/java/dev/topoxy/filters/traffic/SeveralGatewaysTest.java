@@ -19,7 +19,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +100,27 @@ class SeveralGatewaysTest {
         exchangeSummaries();
 
         assertThat(failures()).extracting(Failure::error).containsExactly("MESSAGE_TOO_LARGE");
+    }
+
+    @Test
+    void the_aborts_of_a_plain_producer_count_wherever_its_offsets_have_passed() {
+        var accepted =
+                new TxnOffsetCommitResponseTopic().setPartitions(List.of(new TxnOffsetCommitResponsePartition()));
+        second.connect("producer-tx", "alice", HOST)
+                .pass(
+                        new TxnOffsetCommitRequestData()
+                                .setTransactionalId("tx")
+                                .setGroupId("shop"),
+                        new TxnOffsetCommitResponseData().setTopics(List.of(accepted)));
+        exchangeSummaries();
+
+        gateways.get(2)
+                .connect("producer-tx", "alice", HOST)
+                .pass(new EndTxnRequestData().setTransactionalId("tx"), new EndTxnResponseData());
+
+        assertThat(GroupErrors.of(errors(gateways)).transactions().aborts())
+                .extracting(Transactions.Abort::transactionalId)
+                .containsExactly("tx");
     }
 
     @Test
