@@ -18,6 +18,9 @@ final class TransactionDiagnosis {
 
     static List<Problem> of(Application application) {
         List<Abort> timeouts = application.errors().transactions().aborts().stream()
+                // A timeout only counts if its producer, or another one, has had time to overcome it.
+                .filter(abort ->
+                        Patience.TRANSIENT.isOverAfter(application.observed().since(abort.time())))
                 .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
                 .filter(abort -> !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time()))
                 .toList();
@@ -26,9 +29,8 @@ final class TransactionDiagnosis {
         }
         Loop loop = Loop.ofEvents(
                 application, timeouts.stream().map(Abort::time).toList(), Patience.SLOW_ROUND, Optional.empty());
-        if (loop.size() == 0
-                || !Patience.TRANSIENT.isOverAfter(application.observed().since(loop.start()))
-                || loop.isOverdueAt(application.time())) {
+        if (loop.size() == 0 || loop.isOverdueAt(application.time())) {
+
             return List.of();
         }
         // Another thread may have taken over the task. Only a second timeout shows that it fails, too.

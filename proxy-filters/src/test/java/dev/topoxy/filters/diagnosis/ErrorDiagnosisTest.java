@@ -305,6 +305,8 @@ class ErrorDiagnosisTest {
 
         timeOut(25);
         timeOut(25);
+        assertProblem("1 transaction timed out");
+        shop.run(15);
         assertProblem("2 transactions timed out");
         assertThat(scene.errors("shop").transactions().aborts()).hasSize(3);
         commit();
@@ -317,11 +319,11 @@ class ErrorDiagnosisTest {
         Instant now = scene.instant();
         List<Transactions.Abort> aborts = List.of(
                 new Transactions.Abort("closed", "shop-1", now.minusSeconds(250), 10_000, false),
-                new Transactions.Abort("running", "shop-2", now.minusSeconds(6), 10_000, false));
+                new Transactions.Abort("running", "shop-2", now.minusSeconds(16), 10_000, false));
         GroupErrors errors = new GroupErrors(
                 List.of(),
                 List.of(),
-                new Transactions(0, Optional.empty(), aborts, Map.of()),
+                new Transactions(0, Optional.empty(), aborts, Map.of(), List.of()),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
