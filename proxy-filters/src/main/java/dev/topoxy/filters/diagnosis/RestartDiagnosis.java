@@ -161,13 +161,14 @@ final class RestartDiagnosis {
         return hasEndedSoon(run) && (killed || isShort || isReplacedThread(run));
     }
 
+    /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
     private boolean areReplacedThreads(List<Run> ended, Loop loop) {
-        return 2
-                        * ended.stream()
-                                .skip(ended.size() - loop.size())
-                                .filter(this::isReplacedThread)
-                                .count()
-                >= loop.size();
+        List<Run> rounds = ended.subList(ended.size() - loop.size(), ended.size());
+        long replaced = rounds.stream().filter(this::isReplacedThread).count();
+        long restarted = rounds.stream()
+                .filter(run -> !isReplacedThread(run) && application.observed().includes(run.end()))
+                .count();
+        return replaced > 0 && replaced >= restarted;
     }
 
     /**

@@ -23,6 +23,11 @@ public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncom
         return whyIncomplete.isEmpty();
     }
 
+    /** Returns whether the facts of all proxies up to a time have arrived. */
+    public boolean includes(Instant time) {
+        return !time.isAfter(to);
+    }
+
     /** Returns how much of this period lies after a time. */
     public Duration since(Instant time) {
         Duration observed = Duration.between(time.isAfter(from) ? time : from, to);
