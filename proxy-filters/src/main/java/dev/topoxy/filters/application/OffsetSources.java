@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.PartitionFacts;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -135,8 +136,12 @@ final class OffsetSources {
     /** Returns whether another running proxy has taken over a partition, and knows all that this one does. */
     boolean isSuperseded(PartitionFacts here) {
         PartitionFacts closer = ofOthers.get(here.name());
+        Instant confirmedHere =
+                here.commit().map(PartitionFacts.Commit::confirmedAt).orElse(Instant.MIN);
         return closer != null
-                && closer.commit().isPresent()
+                && closer.commit()
+                        .filter(commit -> commit.confirmedAt().isAfter(confirmedHere))
+                        .isPresent()
                 && closer.fetch().isPresent()
                 && Patience.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
     }
