@@ -175,11 +175,18 @@ public record GroupOffsets(
     /** A member may work off one partition after another, so its partitions only count together. */
     private boolean catchUp(List<PartitionOffsets> ofMember, Instant now) {
         Instant recently = now.minus(Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2)));
+        boolean areMeasured = ofMember.stream()
+                .allMatch(each -> each.state() == PartitionState.CURRENT
+                        || each.trend().isPresent()
+                        || each.commit()
+                                .filter(PartitionOffsets.Commit::advanced)
+                                .isPresent());
         boolean advances = ofMember.stream()
                 .flatMap(each -> each.commit().stream())
                 .anyMatch(commit -> commit.advanced() && commit.since().isAfter(recently));
         return ofMember.stream().allMatch(each -> each.state() == PartitionState.CURRENT)
-                || (advances
+                || (areMeasured
+                        && advances
                         && PartitionOffsets.Trend.sum(ofMember)
                                 .filter(PartitionOffsets.Trend::grows)
                                 .isEmpty());

@@ -202,7 +202,7 @@ final class PartitionFigures {
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
     boolean mayHaveWaitedLong() {
-        return position.isCommit()
+        return (position.isCommit() || progress.holds(Condition.TRANSACTION_OPEN))
                 && progress.advancedAt() == Uptime.NEVER
                 && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
     }

@@ -185,6 +185,8 @@ public final class Applications {
         return snapshots
                 .shortage()
                 .or(() -> snapshots.whyMembersUnknown(application.name()))
+                .or(() -> whyIncomplete(application.name())
+                        .filter(any -> snapshots.fleet().awaitsFirstSummaries()))
                 .orElseGet(() -> UnknownStatus.reason(application));
     }
 

@@ -74,7 +74,7 @@ final class Diagnostician {
         for (String name : names) {
             Application application = snapshots.advance(name);
             diagnose(application, lineage);
-            if (Diagnosis.isWorking(application)) {
+            if (Diagnosis.isWorking(application) && !fleet.awaitsFirstSummaries()) {
                 working.add(name);
             }
         }

@@ -66,6 +66,7 @@ final class Coverage {
         confirmedNanos = askedNanos;
         resumedNanos = nanoTime.getAsLong();
         completeUntilNanos = resumedNanos;
+        ownSinceNanos = resumedNanos;
     }
 
     /** Notes that someone wants to see the groups of other proxies. */
@@ -127,6 +128,11 @@ final class Coverage {
     /** Returns whether summaries arrive, and have done so without a gap since this proxy has started. */
     synchronized boolean isUninterrupted() {
         return !hasHadGap && !isCutOff();
+    }
+
+    /** Returns whether the summaries of this proxy's own groups have been read for less than a round. */
+    synchronized boolean awaitsFirstRound() {
+        return isWithin(ownSinceNanos, round);
     }
 
     synchronized boolean isCutOff() {

@@ -241,6 +241,11 @@ public final class Fleet {
         return hasClientsHere(groupId) ? whyOwnIncomplete() : whyGroupsAreMissing();
     }
 
+    /** Returns whether other proxies may know of problems, and have had no time yet to say so. */
+    public boolean awaitsFirstSummaries() {
+        return coverage.filter(Coverage::awaitsFirstRound).isPresent();
+    }
+
     /** Notes that nobody gets to see the groups of other proxies, so that a sidecar never reads them all. */
     public void showOwnGroupsOnly() {
         showsOwnGroupsOnly = true;
