@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.offset.Simulation.Proxy;
+import dev.topoxy.filters.testkit.RelayedConnection;
+import dev.topoxy.filters.testkit.TrafficScene;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an application with two sidecars, as two further proxies see it. */
 class SharedOffsetsTest {
@@ -74,6 +78,39 @@ class SharedOffsetsTest {
         world.run(120);
         world.run(300, () -> assertThat(followed()).isZero());
         assertThat(viewer.applications.list()).isEmpty();
+    }
+
+    /** Sidecars of c43acf81 share no offsets. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_partitions_of_a_sidecar_that_has_shared_nothing_are_not_left_out_of_the_lag(boolean queries) {
+        Simulation mixed = new Simulation();
+        mixed.whyUnavailable = queries ? Optional.empty() : Optional.of("No login.");
+        Proxy watching = mixed.proxy;
+        Proxy sharing = mixed.new Proxy();
+        mixed.peers.add(sharing);
+        mixed.input(10);
+        RelayedConnection client = new RelayedConnection(sharing.traffic, "shop", "alice", TrafficScene.HOST);
+        TrafficScene.join(sharing.traffic, GROUP, client, Simulation.TOPIC);
+        TrafficScene.describe(client, Simulation.TOPIC, 2);
+        mixed.proxy = sharing;
+        mixed.start(0);
+        mixed.proxy = mixed.new Proxy();
+        mixed.start(1);
+        mixed.proxy = watching;
+        mixed.run(120);
+
+        List.copyOf(mixed.consumers).forEach(SimulatedConsumer::stop);
+        mixed.run(10);
+        mixed.peers.clear();
+        mixed.run(90);
+
+        assertThat(mixed.shop().offsets().partitions()).hasSize(2);
+        if (queries) {
+            assertThat(mixed.shop().lag().orElseThrow()).isBetween(mixed.toolLag() - 300, mixed.toolLag());
+        } else {
+            assertThat(mixed.shop().lag()).isEmpty();
+        }
     }
 
     @Test

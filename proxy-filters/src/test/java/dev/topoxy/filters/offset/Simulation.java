@@ -71,12 +71,12 @@ final class Simulation implements BrokerQueries {
         final Fleet fleet = new Fleet(groups, Duration.ofSeconds(10), share, Simulation.this::nanos);
         final FleetExchange exchange = new FleetExchange(
                 fleet, Mode.GATEWAY, Optional.empty(), share, Simulation.this::nanos, Simulation.this::now);
+        final Traffic traffic = new Traffic(share, Simulation.this::nanos, Simulation.this::now);
         final OffsetFeature offsets;
         final StubbedModel.Running model;
         final Applications applications;
 
         Proxy() {
-            Traffic traffic = new Traffic(share, Simulation.this::nanos, Simulation.this::now);
             groups.subscribe(traffic::record);
             offsets = new OffsetFeature(
                     "main",
