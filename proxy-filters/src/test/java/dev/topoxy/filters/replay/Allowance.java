@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -40,6 +41,7 @@ final class Allowance {
     private final Tape tape;
     private final Plan plan;
     private final List<ReplayedProxy> runs;
+    private final int brokersForWriting;
 
     /**
      * Creates the allowance of a replay.
@@ -50,6 +52,7 @@ final class Allowance {
         this.tape = tape;
         this.plan = plan;
         this.runs = runs;
+        brokersForWriting = MemoryFleet.brokersForWriting(tape.recording());
     }
 
     long summaryDelay() {
@@ -149,6 +152,7 @@ final class Allowance {
         ReplayedProxy proxy = shown.proxy();
         return proxy.hadHeardGroupBy(by)
                 || (proxy.mode() != Mode.SIDECAR
+                        && !(isCutOff(shown) && shown.whyUnknown().isPresent())
                         && proxy.startedAt() <= by
                         && disturbances(shown)
                                 .noneMatch(each -> each.type() == Disturbance.Type.PAUSE && each.until() > by)
@@ -160,19 +164,40 @@ final class Allowance {
         return shown.at() >= LISTING + summaryDelay() && !isSettling(shown.at());
     }
 
-    /** Returns whether a proxy may answer "unknown" with a reason, because the plan has taken its right to query. */
+    /** Returns whether a proxy may answer "unknown" with a reason, because it may not query or cannot hear the others. */
     boolean excusesUnknown(Shown shown) {
-        return lacksRights() && shown.whyUnknown().isPresent();
+        return (lacksRights() || isCutOff(shown)) && shown.whyUnknown().isPresent();
+    }
+
+    /** Returns whether too few brokers have run lately for the proxies to exchange summaries. */
+    private boolean isCutOff(Shown shown) {
+        return plan.isFleet()
+                && LongStream.of(shown.at(), shown.at() - LISTING - SUMMARY_DELAY)
+                        .anyMatch(at -> tape.recording()
+                                        .truthAt(Math.max(0, at))
+                                        .brokers()
+                                        .size()
+                                < brokersForWriting);
     }
 
     /**
      * Returns whether a proxy may report that an application has stopped, although no record waits. Without the right to
-     * query, it cannot tell that the application is a job that has done its work.
+     * query, it cannot tell that the application is a job that has done its work. Nor can it see that the
+     * recorded clients go on during a pause of their only proxy, which real ones could not.
      */
     boolean excusesStop(Problem alarm, Shown shown) {
         return alarm.kind() == Problem.Kind.STOPPED
                 && lacksRights()
-                && tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at()) < shown.at() - LISTING;
+                && (tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at()) < shown.at() - LISTING
+                        || isOnlyRelayPaused(shown));
+    }
+
+    private boolean isOnlyRelayPaused(Shown shown) {
+        return plan.proxies().stream().filter(mode -> mode != Mode.VIEWER).count() == 1
+                && disturbances(shown)
+                        .anyMatch(each -> each.type() == Disturbance.Type.PAUSE
+                                && hasClients(each)
+                                && shown.at() < each.until() + SUMMARY_DELAY);
     }
 
     boolean lacksRights() {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -74,7 +75,14 @@ final class Replay {
 
     /** Fails with the plan and the first wrong verdict. */
     void assertRight() {
-        List<Violation> found = violations();
+        assertRightExceptFor(Set.of());
+    }
+
+    /** Like {@link #assertRight}, but ignores some types of violations. */
+    void assertRightExceptFor(Set<Violation.Type> ignored) {
+        List<Violation> found = violations().stream()
+                .filter(each -> !ignored.contains(each.type()))
+                .toList();
         if (!found.isEmpty()) {
             List<Violation.Type> later =
                     found.stream().skip(1).map(Violation::type).toList();

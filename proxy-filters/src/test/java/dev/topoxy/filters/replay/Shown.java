@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * What a proxy shows of the application at one moment.
  *
  * @param status empty if it does not list the application
- * @param whyUnknown the reason that it gives for an unknown status
+ * @param whyUnknown the reason that it gives for an unknown status, or for a list without the application
  * @param exported the partitions that it counts in its metrics
  */
 record Shown(
@@ -43,14 +43,15 @@ record Shown(
                 applications.problems(name),
                 status.filter(Status.UNKNOWN::equals)
                         .flatMap(unknown -> applications.find(name))
-                        .flatMap(Shown::whyUnknown),
+                        .flatMap(Shown::whyUnknown)
+                        .or(() -> status.isPresent() ? Optional.empty() : applications.whyIncomplete()),
                 applications.offsetsHere(name).partitions().stream()
                         .map(PartitionOffsets::name)
                         .collect(Collectors.toSet()));
     }
 
     private static Optional<String> whyUnknown(Application application) {
-        return application.offsets().whyUnknown();
+        return application.observed().whyIncomplete().or(application.offsets()::whyUnknown);
     }
 
     /** Returns a number that a proxy shows now, or empty if it does not know it. */
