@@ -330,7 +330,7 @@ class ErrorDiagnosisTest {
                 List.of());
 
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, now.minusSeconds(40), now));
-        assertThat(problems(errors)).isEmpty();
+        assertThat(problems(errors)).map(Problem::title).containsExactly("1 transaction timed out");
 
         offsets = Offsets.group(Offsets.partition("payments", 0, 939, 2_000, now.minusSeconds(270), now));
         assertThat(problems(errors)).map(Problem::title).containsExactly("2 transactions timed out");
