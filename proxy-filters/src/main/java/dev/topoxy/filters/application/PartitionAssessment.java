@@ -141,6 +141,7 @@ final class PartitionAssessment {
                                 new Commit(commit.offset(), commit.since(), progress.lastMove() == Move.ADVANCED)))
                 .log(facts.log())
                 .backlog(backlog)
+                .minimumBacklog(figures.minimumBacklog())
                 .unknownSince(
                         backlog.isEmpty() && figures.isKnown()
                                 ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))

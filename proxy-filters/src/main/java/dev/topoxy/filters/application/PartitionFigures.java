@@ -217,8 +217,13 @@ final class PartitionFigures {
     }
 
     Optional<Backlog> backlog() {
+        return minimumBacklog().filter(any -> isCurrent());
+    }
+
+    /** Returns the backlog up to the last known end. A member that crashes before it fetches does not renew that end. */
+    Optional<Backlog> minimumBacklog() {
         boolean mayBeMarkers = mayBeMarkers();
-        return isCurrent()
+        return isKnown() && group.isCurrent(commitKnownAt())
                 ? Optional.of(new Backlog(
                         progress.offset(),
                         records(),

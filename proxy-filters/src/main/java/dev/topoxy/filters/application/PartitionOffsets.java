@@ -22,6 +22,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param commit empty if the group has never committed this partition, or if that is not known yet
  * @param log the last known bounds of the partition, which may be old
  * @param backlog empty unless the position of the group and the end of the partition are both current
+ * @param minimumBacklog the backlog up to the last known end; empty unless the position of the group is current
  * @param unknownSince last time at which the backlog was known, if it no longer is
  * @param consumedPerSecond average progress of the group
  * @param arrivingPerSecond average growth of the partition
@@ -41,6 +42,7 @@ public record PartitionOffsets(
         Optional<Commit> commit,
         Optional<Log> log,
         Optional<Backlog> backlog,
+        Optional<Backlog> minimumBacklog,
         Optional<Instant> unknownSince,
         OptionalDouble consumedPerSecond,
         OptionalDouble arrivingPerSecond,
@@ -157,6 +159,7 @@ public record PartitionOffsets(
         private Optional<Commit> commit = Optional.empty();
         private Optional<Log> log = Optional.empty();
         private Optional<Backlog> backlog = Optional.empty();
+        private Optional<Backlog> minimumBacklog = Optional.empty();
         private Optional<Instant> unknownSince = Optional.empty();
         private OptionalDouble consumedPerSecond = OptionalDouble.empty();
         private OptionalDouble arrivingPerSecond = OptionalDouble.empty();
@@ -203,6 +206,11 @@ public record PartitionOffsets(
 
         public Builder backlog(Optional<Backlog> backlog) {
             this.backlog = backlog;
+            return this;
+        }
+
+        public Builder minimumBacklog(Optional<Backlog> minimumBacklog) {
+            this.minimumBacklog = minimumBacklog;
             return this;
         }
 
@@ -258,6 +266,7 @@ public record PartitionOffsets(
                     commit,
                     log,
                     backlog,
+                    backlog.or(() -> minimumBacklog),
                     unknownSince,
                     consumedPerSecond,
                     arrivingPerSecond,

@@ -23,12 +23,12 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
 
     private static final int MIN_SUSPECTS = 100;
 
-    /** Returns the stall of an application, if records wait in a partition whose offsets are current. */
+    /** Returns the stall of an application, if records wait in a partition whose committed offset is current. */
     static Optional<Stall> of(Application application) {
         Instant now = application.time();
         List<PartitionOffsets> waiting = application.offsets().partitions().stream()
                 .filter(partition ->
-                        partition.backlog().filter(Backlog::holdsRecords).isPresent())
+                        partition.minimumBacklog().filter(Backlog::holdsRecords).isPresent())
                 .toList();
         return waiting.stream()
                 .map(partition -> since(partition, now))
@@ -55,7 +55,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
     }
 
     private static Backlog backlog(PartitionOffsets partition) {
-        return partition.backlog().orElseThrow();
+        return partition.minimumBacklog().orElseThrow();
     }
 
     /** Returns whether the application has ever committed in the first partition. */
