@@ -158,7 +158,7 @@ final class RestartDiagnosis {
     private boolean hasFailed(Run run) {
         boolean killed = run.leavesOnClose() && run.left().isEmpty();
         boolean isShort = run.client().thread().isPresent() && !Patience.SHORT_RUN.isOverAfter(run.length());
-        return hasEndedSoon(run) && (killed || isShort || isReplacedThread(run));
+        return (hasEndedSoon(run) || wasRestartedSoon(run)) && (killed || isShort || isReplacedThread(run));
     }
 
     /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
