@@ -97,17 +97,17 @@ final class ErrorDiagnosis {
         return !members.isEmpty()
                 && members.stream().allMatch(member -> member.lastSeen().isAfter(rejected))
                 && !errors.hasJoinedAfter(failure.last())
-                && !hasTimedOutAfter(rejected);
+                && !hasTimedOutSince(rejected);
     }
 
-    private boolean hasTimedOutAfter(Instant time) {
+    private boolean hasTimedOutSince(Instant time) {
         return application.membership().rebalances().stream()
-                .anyMatch(each ->
-                        each.cause() == Rebalance.Cause.TIMED_OUT && each.time().isAfter(time));
+                .anyMatch(each -> each.cause() == Rebalance.Cause.TIMED_OUT
+                        && !each.time().isBefore(time));
     }
 
     private Optional<Problem> heldByCrashedMember(Failure failure, String instance) {
-        boolean hasCrashed = hasTimedOutAfter(failure.first())
+        boolean hasCrashed = hasTimedOutSince(failure.first())
                 || application.membership().members().stream()
                         .anyMatch(member -> !application.stateOf(member).isAlive());
         if (!hasCrashed || errors.hasJoinedAfter(failure.last())) {
