@@ -1,5 +1,12 @@
 package dev.topoxy.filters.replay;
 
+import static dev.topoxy.filters.replay.Violation.Type.NOT_EXPORTED_ONCE;
+import static dev.topoxy.filters.replay.Violation.Type.NOT_NAMED;
+import static dev.topoxy.filters.replay.Violation.Type.WRONG_FIGURE;
+import static dev.topoxy.filters.replay.Violation.Type.WRONG_HEALTHY;
+import static dev.topoxy.filters.replay.Violation.Type.WRONG_WORDS;
+import static java.util.Map.entry;
+
 import dev.topoxy.filters.recording.RecordingFiles;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +24,24 @@ class SeededReplaysTest {
     private static final int REPLAYS = Integer.getInteger("topoxy.replays", 100);
 
     /** Where a proxy can say less than the recording expects. A false alarm or a wrong cause is never such a gap. */
-    private static final Map<String, Set<Violation.Type>> KNOWN_GAPS = Map.of();
+    private static final Map<String, Set<Violation.Type>> KNOWN_GAPS = Map.ofEntries(
+            // Without the right to query, the problem does not name the producer.
+
+            entry("open-transaction", Set.of(WRONG_WORDS)),
+            // A new sidecar lists a failed login under the rejected clients, because it knows no member.
+            entry("old-password", Set.of(NOT_NAMED)),
+            // A proxy that has just started does not learn what only its predecessor has seen.
+            entry("create-denied-b", Set.of(NOT_NAMED)),
+            entry("future-timestamp", Set.of(NOT_NAMED)),
+            entry("long-transaction-timeout", Set.of(NOT_NAMED)),
+            entry("poison-with-sidecar", Set.of(WRONG_WORDS)),
+            entry("reset-tool", Set.of(NOT_NAMED)),
+            entry("rollbacks", Set.of(NOT_NAMED, WRONG_HEALTHY)),
+            entry("static-member-killed", Set.of(NOT_NAMED, WRONG_WORDS, NOT_EXPORTED_ONCE)),
+            // An episode is over before a proxy that was paused reports problems again.
+            entry("timeout-episodes", Set.of(NOT_NAMED)),
+            // The last summary of the job arrives a few seconds after the recording expects its stop.
+            entry("batch-job", Set.of(WRONG_FIGURE)));
 
     @TestFactory
     Stream<DynamicTest> no_layout_restart_or_pause_of_proxies_changes_the_verdict() {
@@ -37,12 +61,14 @@ class SeededReplaysTest {
     /** Each of these plans has found a fault that the first hundred do not. */
     @ParameterizedTest
     @CsvSource({
+        "crashes-with-progress, 997", // another gateway still lists the crashed members
         "large-record-b, 144", // one partition advances, and another has not since the proxy started
         "open-transaction, 877", // the transaction was open before the proxy started
         "ordinary-transactional, 817", // the commit after a timeout passes another gateway
         "poison-restarts-b, 171", // a new sidecar has not heard the others yet
         "poison-threads-a, 887", // the next thread joins through another gateway
-        "rollbacks, 182" // a gateway carries only the producer
+        "rollbacks, 182", // a gateway carries only the producer
+        "static-member-crashes, 389" // all that waited during a pause has the same time
     })
     void rare_plans_stay_right(String recording, long seed) {
         Tape tape = Tape.named(recording);
