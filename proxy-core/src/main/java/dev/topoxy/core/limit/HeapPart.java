@@ -11,11 +11,11 @@ public enum HeapPart {
     OPEN_TRANSACTIONS("traffic", 15),
     UNKNOWN_CLIENTS("traffic", 12),
 
-    OFFSETS("groups", 12, Loss.EVIDENCE, "Commits and lag may be missing"),
+    OFFSETS("groups", 10, Loss.EVIDENCE, "Commits and lag may be missing"),
     PENDING_COMMITS("offsets", 25, Loss.EVIDENCE, "Commits in transactions may be missing"),
     EARLY_FETCHES("offsets", 12),
 
-    PROGRESS("groups", 10, Loss.EVIDENCE, "Blocked partitions may go unnoticed"),
+    PROGRESS("groups", 17, Loss.EVIDENCE, "Blocked partitions may go unnoticed"),
     RESTARTS("groups", 4, Loss.EVIDENCE, "Restarts may be missing"),
     SUMMARIES("groups", 28, Loss.EVIDENCE, "What other proxies have seen may be missing"),
     PLAIN_CONSUMERS("groups", 5, Loss.OWN_GROUPS, "Members of plain consumer groups may be missing"),

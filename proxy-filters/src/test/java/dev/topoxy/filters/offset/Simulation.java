@@ -1,5 +1,6 @@
 package dev.topoxy.filters.offset;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
@@ -66,7 +67,7 @@ final class Simulation implements BrokerQueries {
 
     /** The parts of Topoxy that lag passes through. */
     final class Proxy {
-        private final HeapShare share = HeapShare.ofBytes(20_000_000);
+        final HeapShare share = new HeapShare("groups", 20_000_000, "Members are missing");
         final GroupRegistry groups = new GroupRegistry(share, Simulation.this::nanos, Simulation.this::now);
         final Fleet fleet = new Fleet(groups, Duration.ofSeconds(10), share, Simulation.this::nanos);
         final FleetExchange exchange = new FleetExchange(
@@ -87,7 +88,8 @@ final class Simulation implements BrokerQueries {
 
             ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
             TrafficSource seen = TrafficSource.sharing(traffic, fleet);
-            ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
+            ClusterOffsets cluster =
+                    new ClusterOffsets(offsets, fleet, seen, mode, share.part(HeapPart.PROGRESS), clock);
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)
                     .store(new StoredGroups(stored), 0, new TopologySummaryCache(share, new Throttle()))
