@@ -6,7 +6,7 @@ import java.time.Duration;
  * When a group is expected to commit.
  *
  * @param usualWait the time for which it usually lets records wait
- * @param isKnown whether it has committed often enough to tell
+ * @param isKnown whether it has committed three times, which is enough to tell
  */
 record CommitRhythm(Duration usualWait, boolean isKnown) {
     private static final Duration SHORTEST_WINDOW = Duration.ofSeconds(20);
@@ -26,7 +26,12 @@ record CommitRhythm(Duration usualWait, boolean isKnown) {
         return usualWait.plus(Application.INTERVAL.multipliedBy(2));
     }
 
-    /** Returns the time without a commit after which a member is blocked. Some commit only every few minutes. */
+    /**
+     * Returns the time without a commit after which a member is blocked. Some commit only every few minutes. A wait is
+     * only measured at each diagnosis, so the time between two of those is added.
+     *
+     * @param keepsFetching whether the partition was fetched within {@link Patience#OFFSETS}
+     */
     Duration blockedAfter(boolean keepsFetching) {
         return keepsFetching && !isKnown
                 ? Patience.FIRST_COMMITS.duration()

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides the state of one partition. No other code does. */
+/**
+ * Decides the state of one partition. No other code does. {@link PartitionFacts} are what proxies have seen,
+ * {@link PartitionProgress} remembers how they have changed, and {@link PartitionFigures} measures that.
+ */
 final class PartitionAssessment {
     private static final String UNCOMMITTED =
             "The application has not committed an offset in some partitions that have records.";
@@ -81,7 +84,15 @@ final class PartitionAssessment {
                 : group.hasHadMembers() && !group.hasLiveMembers() && !groupRunsElsewhere;
     }
 
-    /** A member may work off one partition after another, so it is only blocked if it commits in none. */
+    /**
+     * Returns whether all of these hold, for the time of {@link CommitRhythm#blockedAfter}:
+     *
+     * <ol>
+     *   <li>The committed offset is known, and records wait after it.
+     *   <li>One running member has read the partition, and was not idle at the end of a log that has stopped growing.
+     *   <li>That member has committed in none of its partitions. It may work off one after another.
+     * </ol>
+     */
     private boolean isBlocked() {
         Duration patience = rhythm.blockedAfter(figures.partition().isFetched(group));
         return group.isCurrent(figures.commitKnownAt())

@@ -144,13 +144,13 @@ final class PartitionFigures {
             return Uptime.NEVER;
         }
         long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
-        return isAttended()
+        return areCommitsSeen()
                 ? group.now().millis()
                 : Math.max(confirmedAt, steady(facts.fetch().map(PartitionFacts.Fetch::at)));
     }
 
-    /** Returns whether a live member has the partition, and its commits are seen. A released proxy may not share them. */
-    private boolean isAttended() {
+    /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
+    private boolean areCommitsSeen() {
         return hasLiveMember()
                 && !partition.isGuessed()
                 && facts.lastClient().or(facts::committer).isPresent();

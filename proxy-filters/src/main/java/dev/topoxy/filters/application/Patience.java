@@ -25,7 +25,7 @@ public enum Patience {
     OVERDUE(Duration.ofSeconds(15), "A record is overdue if it had waited this long when a commit was due."),
     BLOCKED(
             Duration.ofMinutes(1),
-            "A member that commits none of its waiting records is blocked. Two of its commit intervals count if they are longer."),
+            "A member that commits none of its waiting records is blocked. Twice the group's usual wait for a commit counts if it is longer."),
     FIRST_COMMITS(
             Duration.ofMinutes(15), "The same for a member that keeps fetching, until its commit interval is known."),
     TRANSACTION(
@@ -56,7 +56,7 @@ public enum Patience {
 
     // Reports of clients.
     DROPS(Duration.ofMinutes(2), "Dropped records are a problem."),
-    POLL(Duration.ofMinutes(3), "A stream thread that does not poll is blocked."),
+    POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
     IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
 
     // Problems.

@@ -54,7 +54,9 @@ public record Problem(
         INDEPENDENT
     }
 
-    /** Kinds of problems. Of the problems that an application has, the one whose kind is first here leads. */
+    /** Kinds of problems. Of the problems that an application has, the one whose kind is first here leads. The order also
+     * decides which kinds can be effects of another.
+     */
     public enum Kind {
         // The brokers say why.
         LOGIN_FAILED(Role.CAUSE, Severity.CRITICAL),
