@@ -225,11 +225,15 @@ final class OrdinaryLife implements AutoCloseable {
         }
         Duration offset = Duration.ofHours(round % 2 == 0 ? 2 : -1);
         clock.get().setOffset(offset);
+        Scene behindProxy = scenes.stream()
+                .filter(scene -> scene.setup.route() == Route.PROXY)
+                .findFirst()
+                .orElseThrow();
         Instant earliest = Instant.now().plus(offset).minusSeconds(1);
         Awaitility.await()
                 .atMost(Scene.PATIENCE)
                 .untilAsserted(() -> assertThat(Instant.parse(
-                                scenes.get(0).watch.look().path("time").asText(Instant.EPOCH.toString())))
+                                behindProxy.watch.look().path("time").asText(Instant.EPOCH.toString())))
                         .isBetween(earliest, earliest.plus(Scene.PATIENCE)));
     }
 
