@@ -35,7 +35,6 @@ class DeploymentMembersIT {
     private static final Map<String, String> EXACTLY_ONCE = Map.of("processing.guarantee", "exactly_once_v2");
 
     private final KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_4)
-            .withFastHeartbeats()
             .withProperty("group.streams.min.session.timeout.ms", "12000")
             .withProperty("group.streams.session.timeout.ms", "12000"));
     private final Path directory;
