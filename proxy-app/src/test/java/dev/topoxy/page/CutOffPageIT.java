@@ -68,7 +68,8 @@ class CutOffPageIT {
                 browser.screenshot(PageCases.PICTURES.resolve("cut-off.png"));
                 assertThat(browser.evaluate("document.querySelector('.figures').textContent")
                                 .textValue())
-                        .contains("Consumers1");
+                        .as("the total, whether or not the consumer counts as silent yet")
+                        .containsPattern("Consumers(0 of )?1$");
             } finally {
                 consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
