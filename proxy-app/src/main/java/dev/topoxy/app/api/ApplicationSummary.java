@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The properties of an application that both lists and details show.
  *
  * @param whyUnknown present if the status is unknown
+ * @param caughtUpInMs present while it is behind and catches up
  * @param partitionStates number of partitions in each state that occurs
  */
 public record ApplicationSummary(
@@ -42,6 +43,7 @@ public record ApplicationSummary(
         @JsonInclude(Include.NON_EMPTY) List<String> estimates,
         @Nullable Long oldestRecordMs,
         @Nullable Long lagPerMinute,
+        @Nullable Long caughtUpInMs,
         @JsonInclude(Include.NON_EMPTY) Map<String, Integer> partitionStates,
         @Nullable TaskCount tasks,
         Instances instances,
@@ -161,6 +163,7 @@ public record ApplicationSummary(
                         "recordsOutPerSecond"),
                 Numbers.whole(application.oldestRecord()),
                 Numbers.whole(application.lagPerMinute()),
+                Numbers.millis(offsets.timeToCatchUp()),
                 countByState(offsets),
                 tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
                 Instances.of(application),

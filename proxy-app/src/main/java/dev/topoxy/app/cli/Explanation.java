@@ -125,6 +125,16 @@ final class Explanation {
         ApplicationSummary application = details.summary();
         lines.add("");
         lines.add("Lag: " + behind(application.lag(), application.lagMs(), application.estimates()));
+        Long caughtUpInMs = application.caughtUpInMs();
+        if (caughtUpInMs != null) {
+            Duration left = Duration.ofMillis(caughtUpInMs);
+            paragraph(
+                    INDENT,
+                    "At this rate, it will have caught up in %s, at about %s."
+                            .formatted(
+                                    HumanReadable.duration(left),
+                                    time(timeline.to().plus(left))));
+        }
         UnknownLag unknown = application.lagUnknown();
         if (unknown != null) {
             Instant since = unknown.since();

@@ -123,7 +123,6 @@ public final class RunOptions {
                    topoxy completion bash|zsh
             A Kafka proxy that shows what your Kafka Streams applications are doing. Commands have a --help.
             """ + CommandArguments.help(ALL) + """
-
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190
             Exit codes: 0 stopped, 1 could not start, 2 invalid options or configuration, 3 out of heap memory.
             """;

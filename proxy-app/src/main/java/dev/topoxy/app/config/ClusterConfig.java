@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param telemetry empty if Topoxy does not request metrics from clients
  * @param queries whether Topoxy asks the brokers for offsets itself
  * @param discover whether Topoxy also lists the applications that do not connect through it
- *
+ * @param exportDiscovered whether it exports their lag
  */
 public record ClusterConfig(
         String name,
@@ -35,7 +35,8 @@ public record ClusterConfig(
         Optional<OpenLineageSettings> openLineage,
         Optional<TelemetrySettings> telemetry,
         boolean queries,
-        boolean discover) {
+        boolean discover,
+        boolean exportDiscovered) {
 
     /** Returns whether descriptions are in the store that all proxies of a fleet share. */
     boolean hasSharedStore() {

@@ -78,6 +78,12 @@ final class ClusterSection {
             "Whether Topoxy also [lists](applications.md#discovery) the Streams applications that do not connect"
                     + " through it.");
 
+    static final ConfigKey<Boolean> EXPORT_DISCOVERED = ConfigKey.of(
+            "export.discovered",
+            Types.BOOLEAN,
+            "false",
+            "Whether Prometheus also gets the lag of discovered applications. Set it in one process only.");
+
     private static final Single<TopologyChanges> ALLOWED_CHANGES = Types.oneOf(TopologyChanges.class);
 
     private static final ConfigKey<TopologyChanges> CHANGES = ConfigKey.of(
@@ -157,6 +163,7 @@ final class ClusterSection {
                     MAX_CONNECTIONS,
                     QUERIES,
                     DISCOVER,
+                    EXPORT_DISCOVERED,
                     CHANGES,
                     CHANGES_GROUPS,
                     CHANGES_TIMEOUT,
@@ -200,6 +207,10 @@ final class ClusterSection {
         if (discover && !queries) {
             cluster.error(DISCOVER, "needs Topoxy's own queries: remove broker.queries, or set it to true");
         }
+        boolean exportDiscovered = cluster.getOrDefault(EXPORT_DISCOVERED);
+        if (exportDiscovered && !discover) {
+            cluster.error(EXPORT_DISCOVERED, "needs discovered applications: add --discover, or set discover to true");
+        }
         Optional<TopologyDescriptionSettings> descriptions =
                 TopologySection.read(topology, mode, name, access, pluginsDirectory);
         if (upstream.tls().isPresent()) {
@@ -228,7 +239,8 @@ final class ClusterSection {
                         openLineage,
                         telemetry,
                         queries,
-                        discover)));
+                        discover,
+                        exportDiscovered)));
     }
 
     private static void checkAddresses(

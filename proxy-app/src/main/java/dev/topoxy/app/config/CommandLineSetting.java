@@ -9,6 +9,7 @@ public enum CommandLineSetting {
     ADVERTISED("--advertised", "HOST:PORT", "Address that clients connect to, if it differs."),
     BROKER_PORTS("--broker-ports", "FIRST-LAST", "One port per broker, starting with node 0."),
     DISCOVER("--discover", "", "List all Streams applications of the cluster."),
+    EXPORT_DISCOVERED("--export-discovered", "", "Export their lag to Prometheus, too."),
     MODE("--mode", "MODE", "gateway (default), sidecar, or viewer of others."),
     TOPOLOGY_PLUGIN("--topology-plugin", "PLUGIN", "memory (default), file, kafka, none or a class."),
     MAX_BYTES("--max-bytes", "BYTES", "Largest topology description. Default: 358400"),
@@ -54,6 +55,7 @@ public enum CommandLineSetting {
             case ADVERTISED -> ClusterSection.ADVERTISED;
             case BROKER_PORTS -> ClusterSection.PORTS;
             case DISCOVER -> ClusterSection.DISCOVER;
+            case EXPORT_DISCOVERED -> ClusterSection.EXPORT_DISCOVERED;
             case MODE -> ProxySection.MODE;
             case TOPOLOGY_PLUGIN -> TopologySection.PLUGIN;
             case MAX_BYTES -> TopologySection.MAX_BYTES;
@@ -65,7 +67,7 @@ public enum CommandLineSetting {
     /** The section that contains {@link #key}. */
     Section section() {
         return switch (this) {
-            case BOOTSTRAP_SERVERS, LISTEN, ADVERTISED, DISCOVER -> ClusterSection.SECTION;
+            case BOOTSTRAP_SERVERS, LISTEN, ADVERTISED, DISCOVER, EXPORT_DISCOVERED -> ClusterSection.SECTION;
             case COMMAND_CONFIG, CLIENT_LOGIN -> UpstreamSection.SECTION;
             case MODE -> ProxySection.SECTION;
             case BROKER_PORTS -> ClusterSection.BROKERS;

@@ -145,7 +145,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                                 store, settings, next.topologyChanges(), store::exportLineage)),
                 next.telemetry(),
                 fleet,
-                next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty()));
+                next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty(),
+                next.exportDiscovered()));
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),

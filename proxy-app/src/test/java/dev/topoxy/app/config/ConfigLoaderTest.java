@@ -62,6 +62,7 @@ class ConfigLoaderTest {
                         Optional.empty(),
                         Optional.of(TelemetrySettings.DEFAULT),
                         true,
+                        false,
                         false));
     }
 
@@ -197,6 +198,7 @@ class ConfigLoaderTest {
                                                 Map.of("Authorization", "Bearer t0ken"),
                                                 Duration.ofMillis(72))))),
                                 true,
+                                false,
                                 false),
                         new ClusterConfig(
                                 "two",
@@ -214,6 +216,7 @@ class ConfigLoaderTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 true,
+                                false,
                                 false));
     }
 

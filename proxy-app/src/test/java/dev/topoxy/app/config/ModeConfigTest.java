@@ -67,6 +67,17 @@ class ModeConfigTest {
                         e -> assertThat(e.errors()).singleElement().asString().contains(error));
     }
 
+    @Test
+    void the_export_of_discovered_applications_needs_discovery() {
+        assertThatThrownBy(() -> load("clusters: [{bootstrap.servers: \"b:9092\", export.discovered: true}]", Map.of()))
+                .isInstanceOfSatisfying(
+                        InvalidConfigException.class,
+                        e -> assertThat(e.errors())
+                                .singleElement()
+                                .asString()
+                                .contains("export.discovered", "add --discover"));
+    }
+
     @ParameterizedTest
     @CsvSource({"viewer, false", "sidecar, true"})
     void own_applications_exclude_a_viewer_and_discovery(String mode, boolean discover) {

@@ -110,6 +110,14 @@ public final class ClusterOffsets {
                 .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
     }
 
+    /** Returns whether it is certain that no other running proxy exports partitions of a group. */
+    public boolean isUnknownToOthers(String group) {
+        return !fleet.awaitsFirstSummaries()
+                && fleet.whyGroupsAreMissing().isEmpty()
+                && shared.snapshots(group).stream().allMatch(Shared.Snapshot::old)
+                && sharedByOlder.snapshots(group).stream().allMatch(Shared.Snapshot::old);
+    }
+
     private OffsetSources sources(String group) {
         Instant deletedAt = tracker.deletedAt(group).orElse(Instant.MIN);
         List<GroupFacts> others = new ArrayList<>();

@@ -164,12 +164,49 @@ public record GroupOffsets(
                 .max(Comparator.naturalOrder());
     }
 
+    /**
+     * Returns how long the group needs to catch up at its recent rates, which is the time of its slowest member. Empty
+     * unless it is behind, all other partitions are current, and each member that is behind gains on its input.
+     */
+    public Optional<Duration> timeToCatchUp() {
+        if (!isCurrentOrBehind()) {
+            return Optional.empty();
+        }
+        List<Optional<Duration>> ofMembers = in(PartitionState.BEHIND).stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::member))
+                .values()
+                .stream()
+                .map(GroupOffsets::timeToWorkOff)
+                .toList();
+        return ofMembers.contains(Optional.<Duration>empty())
+                ? Optional.empty()
+                : ofMembers.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
+    }
+
+    /** Records also arrive in the partitions that the member has not begun with, and that have no trend yet. */
+    private static Optional<Duration> timeToWorkOff(List<PartitionOffsets> ofMember) {
+        long records = ofMember.stream().mapToLong(PartitionOffsets::leastLag).sum();
+        double arrivingInOthers = ofMember.stream()
+                .filter(each -> each.trend().isEmpty())
+                .flatMapToDouble(each -> each.arrivingPerSecond().stream())
+                .sum();
+        return PartitionOffsets.Trend.sum(ofMember)
+                .map(trend -> new PartitionOffsets.Trend(
+                        trend.behind(), trend.arrivingPerSecond() + arrivingInOthers, trend.consumedPerSecond()))
+                .filter(trend -> trend.shrinks() && trend.consumedPerSecond() > 0)
+                .map(trend -> Duration.ofSeconds(
+                        (long) Math.ceil(records / (trend.consumedPerSecond() - trend.arrivingPerSecond()))));
+    }
+
+    private boolean isCurrentOrBehind() {
+        return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND);
+    }
+
     /** Returns whether all partitions are current or catch up. */
     public boolean isKeepingUp(Instant now) {
         Map<Optional<String>, List<PartitionOffsets>> byMember =
                 partitions.stream().collect(Collectors.groupingBy(PartitionOffsets::member));
-        return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND)
-                && byMember.values().stream().allMatch(ofMember -> catchUp(ofMember, now));
+        return isCurrentOrBehind() && byMember.values().stream().allMatch(ofMember -> catchUp(ofMember, now));
     }
 
     /** A member may work off one partition after another, so its partitions only count together. */

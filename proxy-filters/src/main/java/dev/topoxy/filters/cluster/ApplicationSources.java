@@ -11,6 +11,11 @@ import dev.topoxy.filters.version.TopologyVersions;
  * @param catalog groups and stored descriptions
  * @param metrics what clients report
  * @param discovered the applications that use no proxy
+ * @param exportsDiscovered whether this process answers for their partitions
  */
 record ApplicationSources(
-        GroupCatalog catalog, TopologyVersions versions, LiveMetrics metrics, DiscoveredGroups discovered) {}
+        GroupCatalog catalog,
+        TopologyVersions versions,
+        LiveMetrics metrics,
+        DiscoveredGroups discovered,
+        boolean exportsDiscovered) {}

@@ -216,9 +216,9 @@ public final class Applications {
         return problems.counts(groups::shows);
     }
 
-    /** Returns the groups whose offsets this proxy follows itself. */
+    /** Returns the groups in which this proxy may answer for partitions. */
     public List<String> groupsWithOffsets() {
-        return visible(snapshots.offsets().groupIds()).toList();
+        return visible(snapshots.exportedNames()).toList();
     }
 
     /** Returns the groups that may have problems, without those that a sidecar only knows while someone looks. */
@@ -230,7 +230,7 @@ public final class Applications {
 
     /** Returns the partitions of a group that this proxy answers for. No other proxy counts them. */
     public GroupOffsets offsetsHere(String name) {
-        return ifVisible(name, () -> snapshots.offsets().here(name), GroupOffsets.NONE);
+        return ifVisible(name, () -> snapshots.exportedOffsets(name), GroupOffsets.NONE);
     }
 
     /** Returns the timeline of an application, which may outlive all else that is known about it. May block. */

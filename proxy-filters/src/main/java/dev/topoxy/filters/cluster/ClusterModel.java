@@ -49,7 +49,7 @@ import java.util.Optional;
 public final class ClusterModel implements Feature, AutoCloseable {
 
     private static final ModelSettings ALL_OFF =
-            new ModelSettings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+            new ModelSettings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     private final ModelSetup setup;
     private final TaskRunner runner;
@@ -238,7 +238,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 deployments::allowed,
                 setup.summaries(),
                 clock);
-        return new ApplicationSources(catalog, versions, live, discovered());
+        return new ApplicationSources(catalog, versions, live, discovered(), settings.exportsDiscovered());
     }
 
     private Applications newView() {

@@ -16,12 +16,14 @@ import java.util.function.BiConsumer;
  *
  * @param fleet the way to the other proxies
  * @param discovery the way to the brokers, to find applications that use no proxy
+ * @param exportsDiscovered whether this process answers for the partitions of those applications
  */
 public record ModelSettings(
         Optional<DescriptionStore> descriptions,
         Optional<TelemetrySettings> telemetry,
         Optional<FleetTransport.Connector> fleet,
-        Optional<Brokers.Connector> discovery) {
+        Optional<Brokers.Connector> discovery,
+        boolean exportsDiscovered) {
 
     /**
      * A running description store or plugin, and its use. Its owner closes it after the model.

@@ -85,6 +85,23 @@ final class Snapshots {
         return names;
     }
 
+    /** Returns the applications for which {@link #exportedOffsets} may find partitions. */
+    Set<String> exportedNames() {
+        Set<String> names = new HashSet<>(offsets.groupIds());
+        if (sources.exportsDiscovered()) {
+            names.addAll(sources.discovered().ids());
+        }
+        return names;
+    }
+
+    /** Returns the partitions that this proxy answers for. A discovered application is left to any proxy that follows it. */
+    GroupOffsets exportedOffsets(String name) {
+        ApplicationSources from = sources;
+        return from.exportsDiscovered() && from.discovered().find(name).isPresent() && offsets.isUnknownToOthers(name)
+                ? of(name).offsets()
+                : offsets.here(name);
+    }
+
     /** Returns all applications, sorted. */
     List<String> names() {
         Set<String> names = new TreeSet<>(sources.catalog().ids());

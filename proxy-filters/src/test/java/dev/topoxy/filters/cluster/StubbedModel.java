@@ -39,6 +39,7 @@ public final class StubbedModel {
     private DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private Optional<TopologyHistory> history = Optional.empty();
     private int maxDescriptionBytes;
+    private boolean exportsDiscovered;
     private Function<String, Optional<Deployment>> deployments = name -> Optional.empty();
     private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
     private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
@@ -65,6 +66,11 @@ public final class StubbedModel {
 
     public StubbedModel discovered(DiscoveredGroups value) {
         discovered = value;
+        return this;
+    }
+
+    public StubbedModel exportsDiscovered() {
+        exportsDiscovered = true;
         return this;
     }
 
@@ -113,7 +119,7 @@ public final class StubbedModel {
                 storeTime);
         var catalog = new GroupCatalog(
                 "main", registry, history, versions, deployments, allowedChanges, summaries, storeTime);
-        return new ApplicationSources(catalog, versions, metrics, discovered);
+        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered);
     }
 
     public Running start() {

@@ -9,6 +9,7 @@ import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.FleetExchange;
 import dev.topoxy.filters.fleet.FleetLink;
@@ -58,6 +59,9 @@ final class Simulation implements BrokerQueries {
     /** The groups in the description store, and when they were last seen. */
     final Map<String, Instant> stored = new HashMap<>();
 
+    /** What the next proxy discovers, and exports. */
+    DiscoveredGroups discovered = DiscoveredGroups.NONE;
+
     Proxy proxy = new Proxy();
 
     /** Further proxies, with which it shares what it knows. */
@@ -94,6 +98,8 @@ final class Simulation implements BrokerQueries {
                     .fleet(fleet)
                     .store(new StoredGroups(stored), 0, new TopologySummaryCache(share, new Throttle()))
                     .traffic(seen, cluster)
+                    .discovered(discovered)
+                    .exportsDiscovered()
                     .heap(share, share)
                     .start();
             applications = model.applications();

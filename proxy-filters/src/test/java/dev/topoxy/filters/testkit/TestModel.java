@@ -87,7 +87,7 @@ public final class TestModel {
     }
 
     public ModelSettings settings() {
-        return new ModelSettings(descriptions, telemetry, fleet, discovery);
+        return new ModelSettings(descriptions, telemetry, fleet, discovery, false);
     }
 
     public ClusterModel start() {
