@@ -1,4 +1,7 @@
-# Tests a tag such as v1.2.3, then publishes the image, the Helm chart and the distribution. See CONTRIBUTING.md.
+# Tests a tag such as v1.2.3, then publishes the image, the Helm chart and the distribution. See .ci/release.
+# Before the first release, set these in the GitHub repository: the variables IMAGE_REPOSITORY, which must be an image
+# name that you own, and REGISTRY_USERNAME, and the secret REGISTRY_TOKEN. If the name starts with a registry host, also
+# set the variable REGISTRY to that host.
 name: Release
 on:
   push:

@@ -32,6 +32,7 @@ import org.awaitility.Awaitility;
 /** An application of which several versions run, through one or more proxies. */
 record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
 
+    /** Selects the version of the broker, as in {@code -Dtopoxy.deploy.broker=4.4.0}. */
     static final String BROKER_PROPERTY = "topoxy.deploy.broker";
 
     /** The version of the brokers in most tests. The system property selects another one. */

@@ -9,6 +9,7 @@ import dev.topoxy.testkit.SharedBrokers;
 /** The broker that the tests of live metrics share. */
 final class TelemetryBroker {
 
+    /** Select another one with {@code -Dtopoxy.telemetry.broker=4.2.2}. */
     static final String VERSION = System.getProperty("topoxy.telemetry.broker", KafkaArtifacts.V4_4);
 
     private TelemetryBroker() {}

@@ -18,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A topology description ID identifies one version of a group's topology. It is opaque. All proxies of a fleet use
  * the same ID for the same version. The ID changes whenever the topology changes.
+ *
+ * <p>If storing fails with {@code InvalidRequestException}, the client gets {@code INVALID_REQUEST}. After any other
+ * exception, a timeout or a null result, it gets {@code STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED}. A {@link
+ * TopologyDescriptionStore} then asks again after a backoff. If the description was invalid or too large, it only asks
+ * after a restart of the application or a change of topics.
+ *
+ * <p>Calls for the admin port have the principal {@code Topoxy:admin}. The proxy forgets the latest ID when it
+ * restarts, unless the plugin implements {@link RefreshableTopologyPlugin}.
  */
 public interface StreamsGroupTopologyDescriptionPlugin extends Configurable, AutoCloseable {
 

@@ -12,7 +12,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** Serves the files of the web page from the JAR file. */
+/**
+ * Serves the files of the web page from the JAR file.
+ *
+ * <p>Maven unpacks the libraries from their artifacts. The page itself has these folders:
+ *
+ * <ul>
+ *   <li>{@code views}: one file for each view: overview, application with its tabs, lineage.
+ *   <li>{@code components}: parts of the views. {@code components/drawing} draws the JSON of the {@code /drawing}
+ *       endpoints.
+ *   <li>{@code lib}: code without markup: the API, live data, addresses, formats. {@code numbers.js} decides which
+ *       numbers a drawing shows, and {@code readable()} makes control characters visible and shortens long names.
+ *   <li>{@code styles}: {@code tokens.css} defines all colors, for light and dark.
+ * </ul>
+ */
 final class PageFiles {
 
     private static final String DIRECTORY = "/dev/topoxy/page/";

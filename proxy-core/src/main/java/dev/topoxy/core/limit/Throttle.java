@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * <p>While the pauses are within their budget, nothing is throttled. Otherwise, each client gets a token bucket for the
  * heap that its large requests need. A busy machine prolongs pauses too, so the bucket holds the pushes of a whole fleet
  * that restarts behind one address. Thread-safe.
+ *
+ * <p>Requests that are only relayed are never throttled, but can wait behind a throttled one on the same connection.
  */
 public final class Throttle {
 

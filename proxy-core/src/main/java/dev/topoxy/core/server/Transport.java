@@ -25,7 +25,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.Map;
 
-/** Netty transports: native epoll if the platform supports it, otherwise NIO. */
+/**
+ * Netty transports: native epoll if the platform supports it, otherwise NIO.
+ *
+ * <p>io_uring saved no CPU time over epoll, and cost more during the warm-up. Reads above 128 KiB saved nothing. splice
+ * saved HAProxy little, and the proxy has to read the frames anyway.
+ */
 enum Transport {
     EPOLL {
         @Override

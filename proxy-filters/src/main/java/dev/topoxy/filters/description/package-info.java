@@ -1,6 +1,21 @@
 /**
  * Topology descriptions (KIP-1331) for brokers that lack them. {@code TopologyDescriptionFilters} attaches the filters.
  * {@code PushRequests} decides whether a member is asked for its description. The subpackages keep the descriptions.
+ *
+ * <p>A pushed description takes these steps:
+ *
+ * <ol>
+ *   <li>The relay collects the whole request, and reserves the place of its response. It decodes the request when there
+ *       is enough heap.
+ *   <li>{@code DescriptionUpdateFilter} runs the checks of a group coordinator. {@code GroupQueries} asks the broker
+ *       for the group's state over the client's connection. So the broker's ACLs apply, and Topoxy needs no
+ *       credentials.
+ *   <li>{@code TopologyDescriptionService} passes the description to the store or plugin, on a separate thread with a
+ *       time limit.
+ *   <li>The response takes its place among the others. Later requests have already been sent to the broker.
+ * </ol>
+ *
+ * <p>{@code NativeSupport} finds out whether a broker has a plugin of its own.
  */
 @NullMarked
 package dev.topoxy.filters.description;

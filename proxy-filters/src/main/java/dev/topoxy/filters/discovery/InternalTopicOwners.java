@@ -9,7 +9,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Attributes internal topics to groups by their prefix. */
+/**
+ * Attributes internal topics to groups by their prefix.
+ *
+ * <p>Nothing says where the id ends in {@code orders-eu-totals-changelog}. So {@code orders} gets the named stores of
+ * {@code orders-eu} if the brokers do not list that group.
+ */
 final class InternalTopicOwners {
 
     private static final Pattern GENERATED_NAME =

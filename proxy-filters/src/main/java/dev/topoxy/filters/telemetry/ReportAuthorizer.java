@@ -18,6 +18,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * <p>From then on, it is recognized by its instance id, which is random and which Kafka does not reveal to other
  * clients. So a thread that is blocked and a process whose threads have died can continue to report without heartbeats,
  * and no other client can report for the same member. Used on event loops.
+ *
+ * <p>This cannot be stricter than the coordinator, which accepts any classic heartbeat while it is loading. If the
+ * brokers collect metrics themselves, the heartbeats of the same user prove READ. With Amazon's IAM, the user is an
+ * access key, so a member that joins while its key is renewed cannot report until all its connections use the new one.
  */
 final class ReportAuthorizer {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SeededReplaysTest {
 
+    /** The number of seeds. Run more with {@code -Dtopoxy.replays=1000}. */
     private static final int REPLAYS = Integer.getInteger("topoxy.replays", 100);
 
     /** Where a proxy can say less than the recording expects. A false alarm or a wrong cause is never such a gap. */

@@ -25,6 +25,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 /**
  * Parses the output of {@code Topology#describe()}, and the same format from {@code topoxy describe} and Streamiz. A
  * part that is left out could hide a loss, so a description must be complete as far as its text can show that.
+ *
+ * <p>A text that was cut off between two independent subtopologies looks complete. A pattern that looks like a topic
+ * name, such as {@code orders.v1}, is read as that topic.
  */
 final class TopologyText {
 
