@@ -124,6 +124,7 @@ class ArchitectureTest {
         List<String> topDown = Stream.of(
                         "cluster",
                         "timeline",
+                        "risk",
                         "diagnosis",
                         "application",
                         "version",
@@ -157,6 +158,7 @@ class ArchitectureTest {
             .resideInAnyPackage(Stream.of(
                             "cluster",
                             "timeline",
+                            "risk",
                             "diagnosis",
                             "application",
                             "version",

@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that is known about an application.
  *
+ * @param notChecked the kinds of risks that may be missing from the summary
  * @param storeNames all known state stores, also those whose size is not reported
  * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
  */
 public record ApplicationDetails(
         Instant time,
         @JsonUnwrapped ApplicationSummary summary,
+        List<NotCheckedEntry> notChecked,
         List<TopicState> topics,
         @Nullable String descriptionRejected,
         @Nullable String descriptionMismatch,
@@ -52,6 +54,9 @@ public record ApplicationDetails(
         return new ApplicationDetails(
                 time,
                 ApplicationSummary.of(cluster, application),
+                cluster.risks(application).notChecked().stream()
+                        .map(NotCheckedEntry::of)
+                        .toList(),
                 TopicState.all(application, names),
                 cluster.groups().rejection(name).orElse(null),
                 application.topology().mismatch().orElse(null),

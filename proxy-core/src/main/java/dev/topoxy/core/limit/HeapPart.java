@@ -17,10 +17,11 @@ public enum HeapPart {
 
     PROGRESS("groups", 17, Loss.EVIDENCE, "Blocked partitions may go unnoticed"),
     RESTARTS("groups", 4, Loss.EVIDENCE, "Restarts may be missing"),
-    SUMMARIES("groups", 28, Loss.EVIDENCE, "What other proxies have seen may be missing"),
+    SUMMARIES("groups", 26, Loss.EVIDENCE, "What other proxies have seen may be missing"),
     PLAIN_CONSUMERS("groups", 5, Loss.OWN_GROUPS, "Members of plain consumer groups may be missing"),
     DISCOVERY("groups", 7, Loss.OWN_GROUPS, "Applications that use no proxy may be missing"),
-    LAG_HISTORY("groups", 8),
+    RISKS("groups", 4, Loss.OWN_GROUPS, "Some risks are not checked"),
+    LAG_HISTORY("groups", 6),
     TIMELINES("groups", 4),
     ASSIGNMENT_DRAFTS("groups", 4),
 

@@ -59,6 +59,9 @@ public enum Patience {
     POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
     IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
 
+    // Risks.
+    FAILOVER(Duration.ofMinutes(1), "A failover that would restore state for longer is a risk."),
+
     // Problems.
     RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),

@@ -9,6 +9,7 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.diagnosis.UnknownStatus;
+import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.timeline.ApplicationTimeline;
 import dev.topoxy.filters.traffic.RejectedClient;
@@ -204,6 +205,11 @@ public final class Applications {
                         .map(problem -> problem.restrictedTo(groups::shows))
                         .toList()
                 : reported;
+    }
+
+    /** Returns the risks of an application. They do not change its status. */
+    public RiskReport risks(Application application) {
+        return ifVisible(application.name(), () -> diagnostician.risks(application), RiskReport.NONE);
     }
 
     /** Returns the kinds of {@link #problems}, and those that metrics show for longer so that alerts can fire. */

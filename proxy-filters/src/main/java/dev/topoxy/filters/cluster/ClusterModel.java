@@ -25,6 +25,8 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.classic.ClassicGroups;
 import dev.topoxy.filters.offset.BrokerQueries;
 import dev.topoxy.filters.offset.OffsetFeature;
+import dev.topoxy.filters.risk.ClientSettingsTracker;
+import dev.topoxy.filters.risk.RiskChecks;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -94,12 +96,14 @@ public final class ClusterModel implements Feature, AutoCloseable {
         topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
+        ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, share, clock);
         observers = Feature.inOrder(List.of(
                 groups,
                 new ClassicGroups(groups, share),
                 new ConsumerGroups(groups, traffic.names()::nameOf),
                 traffic,
-                offsets));
+                offsets,
+                clients));
         snapshots = new Snapshots(
                 newSources(),
                 fleet,
@@ -107,7 +111,10 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 new ClusterOffsets(offsets, fleet, seen, setup.mode(), share.part(HeapPart.PROGRESS), clock),
                 share,
                 clock);
-        diagnostician = new Diagnostician(setup.cluster(), snapshots, share, runner);
+        Optional<RiskChecks> risks = setup.hasReaders()
+                ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
+                : Optional.empty();
+        diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, share, runner);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(() -> Application.INTERVAL, diagnostician::tick);
     }

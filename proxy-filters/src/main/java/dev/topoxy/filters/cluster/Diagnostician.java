@@ -10,6 +10,8 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.risk.RiskChecks;
+import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.timeline.TimelineRecorder;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,11 +34,15 @@ final class Diagnostician {
     private final ProblemTracker problems;
     private final TimelineRecorder timelines;
 
+    /** Empty if nobody can look at the risks, so that the brokers are not asked. */
+    private final Optional<RiskChecks> risks;
+
     /** A store may take seconds, which must not delay the diagnosis. */
     private final TaskQueue versionUpdates;
 
-    Diagnostician(String cluster, Snapshots snapshots, HeapShare share, TaskRunner runner) {
+    Diagnostician(String cluster, Snapshots snapshots, Optional<RiskChecks> risks, HeapShare share, TaskRunner runner) {
         this.snapshots = snapshots;
+        this.risks = risks;
         fleet = snapshots.fleet();
         offsets = snapshots.offsets();
 
@@ -47,6 +54,10 @@ final class Diagnostician {
 
     ProblemTracker problems() {
         return problems;
+    }
+
+    RiskReport risks(Application application) {
+        return risks.map(checks -> checks.report(application)).orElse(RiskReport.NONE);
     }
 
     TimelineRecorder timelines() {
@@ -74,11 +85,13 @@ final class Diagnostician {
         for (String name : names) {
             Application application = snapshots.advance(name);
             diagnose(application, lineage);
+            risks.ifPresent(checks -> checks.note(application));
             if (Diagnosis.isWorking(application) && !fleet.awaitsFirstSummaries()) {
                 working.add(name);
             }
         }
         offsets.askBrokers();
+        risks.ifPresent(RiskChecks::askBrokers);
         problems.working(working);
         timelines.save();
     }
@@ -101,6 +114,7 @@ final class Diagnostician {
 
     /** Stores the latest events of all timelines. Blocks for up to five seconds. */
     void close() {
+        risks.ifPresent(RiskChecks::close);
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(

@@ -9,7 +9,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  *
  * @param seen the name that the proxy has seen in the client's login or certificate
  */
-record BrokerUser(String seen) {
+public record BrokerUser(String seen) {
 
     private static final Pattern AWS_ACCESS_KEY = Pattern.compile("A[KS]IA[A-Z0-9]{12,}");
 
@@ -20,7 +20,7 @@ record BrokerUser(String seen) {
      * Returns the name for ACLs and quotas, if it is known. {@code ANONYMOUS} also stands for Kerberos, for tokens, and
      * for clients that use the proxy's login. The brokers never see the certificate of a client.
      */
-    Optional<String> name() {
+    public Optional<String> name() {
         return seen.isEmpty()
                         || seen.equals(KafkaPrincipal.ANONYMOUS.getName())
                         || CERTIFICATE.matcher(seen).matches()
@@ -30,12 +30,12 @@ record BrokerUser(String seen) {
     }
 
     /** Returns whether the client uses AWS IAM, whose policies apply instead of Kafka's ACLs. */
-    boolean usesIam() {
+    public boolean usesIam() {
         return AWS_ACCESS_KEY.matcher(seen).matches();
     }
 
     /** Returns the user as the subject of a sentence, such as "User alice". */
-    String subject() {
+    public String subject() {
         return name().map(name -> "User " + name).orElse("The application's user");
     }
 

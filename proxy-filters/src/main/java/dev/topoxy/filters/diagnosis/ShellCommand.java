@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -29,14 +30,24 @@ public enum ShellCommand {
     ALLOW_TRANSACTIONS(
             "kafka-acls.sh",
             "--add --allow-principal {principal} --operation Write --transactional-id {name}"
-                    + " --resource-pattern-type prefixed");
+                    + " --resource-pattern-type prefixed"),
+    CONFIGURE_TOPIC("kafka-configs.sh", "--alter --entity-type topics --entity-name {topic} --add-config {settings}"),
+    DELETE_TOPIC("kafka-topics.sh", "--delete --topic {literal}"),
+    SHOW_OFFSETS("kafka-consumer-groups.sh", "--describe --group {name}"),
+    SHOW_STREAMS_OFFSETS("kafka-streams-groups.sh", "--describe --offsets --group {name}");
+
+    /** These can destroy records. No stored problem has them, so a timeline that does is forged. */
+    private static final Set<ShellCommand> NEVER_STORED = Set.of(CONFIGURE_TOPIC, DELETE_TOPIC);
 
     /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
-    static final String PRINCIPAL = "\"$PRINCIPAL\"";
+    public static final String PRINCIPAL = "\"$PRINCIPAL\"";
 
     /** The values that each placeholder accepts. None accepts {@code *}, which stands for everything in an ACL. */
     private static final Map<String, Pattern> PLACEHOLDERS = Map.of(
             "{topic}", Pattern.compile("[\\w.-]{1,249}"),
+            // For tools that take the name as a regular expression, in which a period would match other topics.
+            "{literal}", Pattern.compile("[\\w-]{1,249}"),
+            "{settings}", Pattern.compile("[a-z.]+=[\\w-]+(?:,[a-z.]+=[\\w-]+){0,9}"),
             "{number}", Pattern.compile("\\d{1,19}"),
             "{operation}", Pattern.compile("Read|Write|Create|Delete|Describe"),
             "{principal}", Pattern.compile("User:(?!\\s*\\*\\s*$).*", Pattern.DOTALL),
@@ -61,7 +72,7 @@ public enum ShellCommand {
     }
 
     /** Returns the command with one value for each placeholder, or empty if a value is not acceptable there. */
-    Optional<String> with(Object... values) {
+    public Optional<String> with(Object... values) {
         Iterator<Object> remaining = List.of(values).iterator();
         List<String> words = new ArrayList<>();
         for (String word : words(form)) {
@@ -89,6 +100,7 @@ public enum ShellCommand {
         }
         List<String> words = words(text);
         return Arrays.stream(values())
+                .filter(command -> !NEVER_STORED.contains(command))
                 .flatMap(command -> command.withValuesIn(words).stream())
                 .filter(text::equals)
                 .findFirst();

@@ -44,6 +44,11 @@ public final class AdminQueries implements BrokerQueries {
     }
 
     @Override
+    public TopicQueries topics() {
+        return new AdminTopicQueries(this);
+    }
+
+    @Override
     public boolean isConnected() {
         return connection.isOpen();
     }
@@ -105,8 +110,8 @@ public final class AdminQueries implements BrokerQueries {
         return all;
     }
 
-    private static <T> KafkaFuture<T> future(Map<String, KafkaFuture<T>> futures, String group) {
-        return Optional.ofNullable(futures.get(group)).orElseThrow();
+    static <K, T> KafkaFuture<T> future(Map<K, KafkaFuture<T>> futures, K key) {
+        return Optional.ofNullable(futures.get(key)).orElseThrow();
     }
 
     @Override
@@ -140,7 +145,7 @@ public final class AdminQueries implements BrokerQueries {
      *
      * @param send sends the request, and returns a function that finds the answer for a key
      */
-    private <K, V> Answers<K, V> ask(Collection<K> keys, Function<Admin, Function<K, KafkaFuture<V>>> send) {
+    <K, V> Answers<K, V> ask(Collection<K> keys, Function<Admin, Function<K, KafkaFuture<V>>> send) {
         Optional<Admin> admin = keys.isEmpty() ? Optional.empty() : connection.admin();
         if (admin.isEmpty()) {
             return Answers.none();

@@ -52,6 +52,11 @@ public interface BrokerQueries {
      */
     Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets);
 
+    /** Returns the questions about the settings and sizes of topics, which use the same connection. */
+    default TopicQueries topics() {
+        return TopicQueries.NONE;
+    }
+
     /** Learns from a relayed client how the brokers expect to be reached. Does not block. */
     default void sawClient(SecurityProtocol protocol) {}
 

@@ -136,7 +136,8 @@ public final class StubbedModel {
         private Running(StubbedModel parts) {
             snapshots = new Snapshots(
                     parts.sources(), parts.fleet, parts.traffic, parts.offsets, parts.groupsShare, parts.clock);
-            diagnostician = new Diagnostician("main", snapshots, parts.groupsShare, Clocks.inline(parts.clock));
+            diagnostician = new Diagnostician(
+                    "main", snapshots, Optional.empty(), parts.groupsShare, Clocks.inline(parts.clock));
             applications = new Applications(snapshots, diagnostician, parts.telemetryShare);
         }
 

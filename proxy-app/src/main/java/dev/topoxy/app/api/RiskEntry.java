@@ -1,0 +1,36 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.risk.Risk;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Harm that has not begun.
+ *
+ * @param deadline when it can begin at the latest, if time alone brings it about
+ * @param command for the first of the topics
+ */
+@NullMarked
+public record RiskEntry(
+        String kind,
+        boolean losesData,
+        String title,
+        String text,
+        List<String> topics,
+        @Nullable Instant deadline,
+        @Nullable String command) {
+
+    public static RiskEntry of(Risk risk) {
+        return new RiskEntry(
+                Records.word(risk.kind()),
+                risk.kind().losesData(),
+                risk.title(),
+                risk.text(),
+                risk.topics(),
+                Numbers.seconds(risk.deadline()),
+                risk.command().orElse(null));
+    }
+}

@@ -1,0 +1,108 @@
+package dev.topoxy.filters.risk;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.fleet.Shared;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.traffic.Attribution;
+import dev.topoxy.filters.traffic.Traffic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
+public final class ClientSettingsTracker implements Feature {
+
+    private static final Duration EXPIRY = Duration.ofDays(1);
+
+    /** Restores that are further apart are separate ones. */
+    private static final Duration RESTORE_PAUSE = Duration.ofSeconds(30);
+
+    /** A shorter restore says more about the start of an instance than about its speed. */
+    private static final Duration SHORTEST_RESTORE = Duration.ofSeconds(5);
+
+    /**
+     * A restore at this proxy.
+     *
+     * @param bytes without those that arrived at its start
+     */
+    private record Restoring(Instant from, long bytes) {}
+
+    private final Traffic traffic;
+    private final ModelClock clock;
+    private final BoundedMap<String, ClientSettings> here;
+    private final BoundedMap<String, Restoring> restores;
+    private final Shared<ClientSettings> elsewhere;
+
+    /**
+     * Creates a tracker that knows no clients.
+     *
+     * @param groups the share for groups, of which this object fills a part
+     */
+    public ClientSettingsTracker(Traffic traffic, Fleet fleet, HeapShare groups, ModelClock clock) {
+        this.traffic = traffic;
+        this.clock = clock;
+        here = new BoundedMap<>(groups.part(HeapPart.RISKS), EXPIRY, clock::nanoTime);
+        restores = new BoundedMap<>(groups.part(HeapPart.RISKS), RESTORE_PAUSE, clock::nanoTime);
+        elsewhere = fleet.share(
+                "clients",
+                ClientSettings.class,
+                new Shared.Source<>(
+                        () -> traffic.groupIds(
+                                id -> fleet.groups().membership(id).isPresent()),
+                        id -> Optional.ofNullable(here.get(id))));
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of();
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        Attribution.Link link = traffic.attribution().of(connection);
+        return List.of(
+                new SettingsObservers.Writes(this, link),
+                new SettingsObservers.Reads(this, link, traffic.names()),
+                new SettingsObservers.Creations(this, link));
+    }
+
+    ModelClock clock() {
+        return clock;
+    }
+
+    void record(String groupId, ClientSettings seen) {
+        here.compute(groupId, known -> known == null ? seen : known.and(seen));
+    }
+
+    /** Records that a restore consumer has got a large response. */
+    void restored(String groupId, long bytes) {
+        Instant now = clock.instant();
+        Restoring restore = Objects.requireNonNull(restores.compute(
+                groupId,
+                known -> known == null ? new Restoring(now, 0) : new Restoring(known.from, known.bytes + bytes)));
+        Duration lasted = Duration.between(restore.from, now);
+        if (restore.bytes > 0 && lasted.compareTo(SHORTEST_RESTORE) >= 0) {
+            record(
+                    groupId,
+                    ClientSettings.restored(
+                            new ClientSettings.Restore(restore.bytes * 1_000.0 / lasted.toMillis(), now)));
+        }
+    }
+
+    /** Returns what all proxies have seen of an application's clients. */
+    public ClientSettings of(String groupId) {
+        return Stream.concat(elsewhere.all(groupId).stream(), Stream.ofNullable(here.get(groupId)))
+                .reduce(ClientSettings::and)
+                .orElse(ClientSettings.NONE);
+    }
+}
