@@ -7,6 +7,7 @@ import dev.topoxy.filters.application.MemberState;
 import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.risk.Risk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the manual has all problems, states and durations. To update the durations, run {@code docs/generate}. */
+/** Checks that the manual has all problems, risks, states and durations. To update the durations, run {@code docs/generate}. */
 class DiagnosisReferenceTest {
     private static final Pattern ENTRY = Pattern.compile("^### ([a-z_]+)\n\n[A-Z]", Pattern.MULTILINE);
     private static final Pattern ROW = Pattern.compile("^\\| ([a-z]+) \\| [A-Z]", Pattern.MULTILINE);
@@ -25,6 +26,12 @@ class DiagnosisReferenceTest {
     void each_kind_of_problem_has_an_entry_in_the_order_in_which_they_lead() throws IOException {
         assertThat(names(ENTRY, section("problems.md", "Kinds of problems")))
                 .containsExactlyElementsOf(words(Problem.Kind.values()));
+    }
+
+    @Test
+    void each_kind_of_risk_has_an_entry_with_the_worst_first() throws IOException {
+        assertThat(names(ENTRY, section("risks.md", "Kinds of risks")))
+                .containsExactlyElementsOf(words(Risk.Kind.values()));
     }
 
     @Test
