@@ -1,7 +1,7 @@
 package dev.topoxy.filters.timeline;
 
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.filters.description.store.TimelineStore;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.fleet.RecordBytes;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.timeline.Timelines.Entry;
@@ -74,7 +74,7 @@ final class TimelineArchive {
     }
 
     private final Timelines timelines;
-    private final TimelineStore store;
+    private final GroupRecords store;
     private final InstantSource clock;
     private final TaskQueue queue;
 
@@ -84,7 +84,7 @@ final class TimelineArchive {
     /** Clients can invent any number of groups, which must not fill the store. */
     private volatile Allowance allWrites = new Allowance(500, Duration.ofSeconds(10), Instant.EPOCH);
 
-    TimelineArchive(Timelines timelines, TimelineStore store, InstantSource clock, TaskQueue queue) {
+    TimelineArchive(Timelines timelines, GroupRecords store, InstantSource clock, TaskQueue queue) {
         this.timelines = timelines;
         this.store = store;
         this.clock = clock;
@@ -96,7 +96,7 @@ final class TimelineArchive {
                 .forEach(each -> timelines.change(each.getKey(), entry -> entry.with(entry.unsaved(), State.UNREAD)));
     }
 
-    boolean isFor(TimelineStore other) {
+    boolean isFor(GroupRecords other) {
         return store == other;
     }
 

@@ -3,7 +3,7 @@ package dev.topoxy.filters.timeline;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.description.store.TimelineStore;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
 import dev.topoxy.filters.support.TaskRunner;
@@ -35,7 +35,7 @@ public final class TimelineRecorder {
     }
 
     /** Sets the store that keeps the timelines from now on. */
-    public void storeIn(Optional<TimelineStore> store) {
+    public void storeIn(Optional<GroupRecords> store) {
         archive = store.map(next -> archive.filter(current -> current.isFor(next))
                 .orElseGet(() -> new TimelineArchive(timelines, next, runner.clock(), runner.newQueue("timelines"))));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.description.store.TimelineStore;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
@@ -34,7 +34,7 @@ class TimelineArchiveTest {
     private final Store store = new Store();
     private List<Problem> problems = List.of();
 
-    private final class Store implements TimelineStore {
+    private final class Store implements GroupRecords {
         private Optional<byte[]> stored = Optional.empty();
         private Instant writtenAt = Instant.EPOCH;
         private int writes;

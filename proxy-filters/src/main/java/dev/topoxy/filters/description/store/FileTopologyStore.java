@@ -43,7 +43,7 @@ public final class FileTopologyStore extends HistoryStore {
                     "Directory for the files. It is created if it does not exist.");
 
     private volatile @Nullable DocumentDirectory directory;
-    private volatile @Nullable TimelineStore timelines;
+    private volatile @Nullable GroupRecords timelines;
     private volatile boolean hasOmitted;
     private volatile @Nullable DirectoryWatch watch;
 
@@ -78,7 +78,7 @@ public final class FileTopologyStore extends HistoryStore {
         try {
             DocumentDirectory opened = DocumentDirectory.open(Path.of(path));
             directory = opened;
-            timelines = new TimelineFiles(opened, Path.of(path));
+            timelines = new GroupRecordFiles(opened, Path.of(path));
             super.configure(configs);
             opened.files().parallelStream()
                     .map(opened::summary)
@@ -169,7 +169,7 @@ public final class FileTopologyStore extends HistoryStore {
     }
 
     @Override
-    public Optional<TimelineStore> timelines() {
+    public Optional<GroupRecords> timelines() {
         return Optional.ofNullable(timelines);
     }
 

@@ -43,7 +43,7 @@ public interface TopologyHistory {
     }
 
     /** Returns where the store keeps the timelines of applications, if it outlives the process. */
-    default Optional<TimelineStore> timelines() {
+    default Optional<GroupRecords> timelines() {
         return Optional.empty();
     }
 

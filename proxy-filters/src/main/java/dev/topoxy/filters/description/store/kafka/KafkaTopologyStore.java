@@ -8,10 +8,10 @@ import dev.topoxy.filters.description.store.Backlog;
 import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
-import dev.topoxy.filters.description.store.TimelineStore;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
@@ -63,7 +63,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private volatile @Nullable SharedTopic topic;
     private volatile @Nullable TopicDocuments documents;
     private volatile @Nullable KeyOwnership ownership;
-    private volatile @Nullable TopicTimelines timelines;
+    private volatile @Nullable TopicGroupRecords timelines;
     private volatile boolean closed;
 
     /** Groups whose merged document has not been written yet. */
@@ -101,7 +101,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var lookup = new RecordLookup(settings);
         var contents = new TopicDocuments(settings.topic(), history(), share(), lookup, keys, this);
         documents = contents;
-        var places = new TopicTimelines(cluster, this::topic, lookup, share());
+        var places = new TopicGroupRecords(cluster, this::topic, lookup, share());
         timelines = places;
         var opened = new SharedTopic(settings, cluster, places.before(contents));
         topic = opened;
@@ -351,7 +351,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     }
 
     @Override
-    public Optional<TimelineStore> timelines() {
+    public Optional<GroupRecords> timelines() {
         return Optional.ofNullable(timelines);
     }
 
@@ -367,6 +367,6 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         if (contents != null) {
             contents.close();
         }
-        Optional.ofNullable(timelines).ifPresent(TopicTimelines::clear);
+        Optional.ofNullable(timelines).ifPresent(TopicGroupRecords::clear);
     }
 }

@@ -14,14 +14,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The timelines of the {@code file} store: one file per group, in a subdirectory that earlier releases ignore. */
-final class TimelineFiles implements TimelineStore {
+final class GroupRecordFiles implements GroupRecords {
 
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final DocumentDirectory parent;
     private final Path directory;
 
-    TimelineFiles(DocumentDirectory parent, Path path) {
+    GroupRecordFiles(DocumentDirectory parent, Path path) {
         this.parent = parent;
         this.directory = path.resolve("timelines");
     }

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The place where a description store keeps the timeline of each group, apart from its descriptions. Thread-safe. */
-public interface TimelineStore {
+public interface GroupRecords {
 
     /** Returns whether the other methods can be used. Does not block. */
     boolean isLoaded();

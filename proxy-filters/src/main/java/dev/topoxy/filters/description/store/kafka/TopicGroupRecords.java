@@ -3,7 +3,7 @@ package dev.topoxy.filters.description.store.kafka;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.store.TimelineStore;
+import dev.topoxy.filters.description.store.GroupRecords;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * The timelines of the {@code kafka} store: one record per group, with a key that earlier releases skip. A proxy only
  * notes where they are, and fetches those of the applications that it shows.
  */
-final class TopicTimelines implements TimelineStore {
+final class TopicGroupRecords implements GroupRecords {
 
     private record Place(int partition, long offset, long timestampMs) {}
 
@@ -26,7 +26,7 @@ final class TopicTimelines implements TimelineStore {
     private final TopicDocuments.Records records;
     private final BoundedMap<String, Place> places;
 
-    TopicTimelines(
+    TopicGroupRecords(
             ProxiedCluster cluster, Supplier<SharedTopic> topic, TopicDocuments.Records records, HeapShare share) {
         this.cluster = cluster;
         this.topic = topic;
