@@ -28,6 +28,7 @@ public enum HeapPart {
     DOCUMENT_COPIES("store", 25),
     LINEAGE_QUEUE("store", 25),
     TIMELINE_INDEX("store", 6),
+    CHECKPOINT_INDEX("store", 6),
 
     OTLP_QUEUE("telemetry", 12),
 

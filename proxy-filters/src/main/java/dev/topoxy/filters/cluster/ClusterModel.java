@@ -9,6 +9,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.cluster.ModelSettings.DescriptionStore;
 import dev.topoxy.filters.deploy.DeploymentFilters;
 import dev.topoxy.filters.deploy.RollingDeployments;
@@ -61,6 +62,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final Traffic traffic;
     private final OffsetFeature offsets;
     private final Fleet fleet;
+    private final Checkpoints checkpoints;
     private final TopologyWatcher topologies;
     private final RollingDeployments deployments;
     private final Feature observers;
@@ -92,6 +94,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         if (setup.ownApplicationsOnly()) {
             fleet.showOwnGroupsOnly();
         }
+        checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
         TrafficSource seen = TrafficSource.sharing(traffic, fleet);
         topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
         groups.subscribe(topologies::record);
@@ -114,7 +117,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         Optional<RiskChecks> risks = setup.hasReaders()
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
                 : Optional.empty();
-        diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, share, runner);
+        diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(() -> Application.INTERVAL, diagnostician::tick);
     }
@@ -135,11 +138,10 @@ public final class ClusterModel implements Feature, AutoCloseable {
         features = attach();
         snapshots.use(newSources());
         applications = isOn() ? Optional.of(newView()) : Optional.empty();
-        diagnostician
-                .timelines()
-                .storeIn(next.descriptions()
-                        .flatMap(store -> store.service().history())
-                        .flatMap(TopologyHistory::timelines));
+        Optional<TopologyHistory> history =
+                next.descriptions().flatMap(store -> store.service().history());
+        diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
+        checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
     }
 
     /** Returns false for a plain relay: no feature needs the model, and nobody can look at it. */
@@ -282,7 +284,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         return deployments;
     }
 
-    /** Stores the timelines and sends last summaries. Blocks for a few seconds at most. */
+    /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
     @Override
     public void close() {
         diagnoses.close();

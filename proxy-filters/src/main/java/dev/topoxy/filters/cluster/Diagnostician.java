@@ -3,6 +3,7 @@ package dev.topoxy.filters.cluster;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.diagnosis.Diagnosis;
 import dev.topoxy.filters.diagnosis.Lineage;
 import dev.topoxy.filters.diagnosis.Problem;
@@ -33,6 +34,7 @@ final class Diagnostician {
     private final ClusterOffsets offsets;
     private final ProblemTracker problems;
     private final TimelineRecorder timelines;
+    private final Checkpoints checkpoints;
 
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
@@ -40,9 +42,16 @@ final class Diagnostician {
     /** A store may take seconds, which must not delay the diagnosis. */
     private final TaskQueue versionUpdates;
 
-    Diagnostician(String cluster, Snapshots snapshots, Optional<RiskChecks> risks, HeapShare share, TaskRunner runner) {
+    Diagnostician(
+            String cluster,
+            Snapshots snapshots,
+            Optional<RiskChecks> risks,
+            Checkpoints checkpoints,
+            HeapShare share,
+            TaskRunner runner) {
         this.snapshots = snapshots;
         this.risks = risks;
+        this.checkpoints = checkpoints;
         fleet = snapshots.fleet();
         offsets = snapshots.offsets();
 
@@ -76,8 +85,9 @@ final class Diagnostician {
         if (versionUpdates.isIdle() && sources.versions().needsUpdate()) {
             versionUpdates.execute(sources.versions()::update);
         }
-        Set<String> names = snapshots.observedNames();
-        names.addAll(problems.applications());
+        checkpoints.restore(snapshots.observedNames());
+        Set<String> names = names();
+        names.removeIf(checkpoints::isAwaited);
         offsets.recall(sources.catalog(), names);
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
 
@@ -94,6 +104,13 @@ final class Diagnostician {
         risks.ifPresent(RiskChecks::askBrokers);
         problems.working(working);
         timelines.save();
+        checkpoints.save(names);
+    }
+
+    private Set<String> names() {
+        Set<String> names = snapshots.observedNames();
+        names.addAll(problems.applications());
+        return names;
     }
 
     private void diagnose(Application application, Lineage lineage) {
@@ -112,9 +129,10 @@ final class Diagnostician {
         }
     }
 
-    /** Stores the latest events of all timelines. Blocks for up to five seconds. */
+    /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */
     void close() {
         risks.ifPresent(RiskChecks::close);
+        checkpoints.close(names());
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(

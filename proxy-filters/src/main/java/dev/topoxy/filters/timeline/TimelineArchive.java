@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.fleet.RecordBytes;
 import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.WriteAllowance;
 import dev.topoxy.filters.timeline.Timelines.Entry;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,30 +48,14 @@ final class TimelineArchive {
     }
 
     /**
-     * Permits some writes in a row, and then one per interval.
-     *
-     * @param paidUntil each write moves this time by one interval
-     */
-    record Allowance(int inARow, Duration interval, Instant paidUntil) {
-
-        private boolean permits(Instant now) {
-            return paidUntil.isBefore(now.plus(interval.multipliedBy(inARow - 1)));
-        }
-
-        private Allowance used(Instant now) {
-            return new Allowance(inARow, interval, (paidUntil.isAfter(now) ? paidUntil : now).plus(interval));
-        }
-    }
-
-    /**
      * How a timeline relates to the store.
      *
      * @param revision the revision that it includes
      */
-    record State(OptionalLong revision, Allowance writes) {
+    record State(OptionalLong revision, WriteAllowance writes) {
 
         static final State UNREAD =
-                new State(OptionalLong.empty(), new Allowance(12, Duration.ofMinutes(30), Instant.EPOCH));
+                new State(OptionalLong.empty(), new WriteAllowance(12, Duration.ofMinutes(30), Instant.EPOCH));
     }
 
     private final Timelines timelines;
@@ -82,7 +67,7 @@ final class TimelineArchive {
     private volatile Instant nextSweep;
 
     /** Clients can invent any number of groups, which must not fill the store. */
-    private volatile Allowance allWrites = new Allowance(500, Duration.ofSeconds(10), Instant.EPOCH);
+    private volatile WriteAllowance allWrites = new WriteAllowance(500, Duration.ofSeconds(10), Instant.EPOCH);
 
     TimelineArchive(Timelines timelines, GroupRecords store, InstantSource clock, TaskQueue queue) {
         this.timelines = timelines;

@@ -4,12 +4,14 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.diagnosis.ProblemEvent;
 import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.fleet.Fleet;
+import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.LiveMetrics;
@@ -35,6 +37,7 @@ public final class StubbedModel {
     private final GroupRegistry registry;
     private final ModelClock clock;
     private Fleet fleet;
+    private Mode mode = Mode.GATEWAY;
     private LiveMetrics metrics = LiveMetrics.NONE;
     private DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private Optional<TopologyHistory> history = Optional.empty();
@@ -56,6 +59,11 @@ public final class StubbedModel {
 
     public StubbedModel fleet(Fleet value) {
         fleet = value;
+        return this;
+    }
+
+    public StubbedModel mode(Mode value) {
+        mode = value;
         return this;
     }
 
@@ -136,8 +144,10 @@ public final class StubbedModel {
         private Running(StubbedModel parts) {
             snapshots = new Snapshots(
                     parts.sources(), parts.fleet, parts.traffic, parts.offsets, parts.groupsShare, parts.clock);
+            var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));
+            checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
             diagnostician = new Diagnostician(
-                    "main", snapshots, Optional.empty(), parts.groupsShare, Clocks.inline(parts.clock));
+                    "main", snapshots, Optional.empty(), checkpoints, parts.groupsShare, Clocks.inline(parts.clock));
             applications = new Applications(snapshots, diagnostician, parts.telemetryShare);
         }
 

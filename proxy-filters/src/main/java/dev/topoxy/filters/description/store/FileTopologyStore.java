@@ -44,6 +44,7 @@ public final class FileTopologyStore extends HistoryStore {
 
     private volatile @Nullable DocumentDirectory directory;
     private volatile @Nullable GroupRecords timelines;
+    private volatile @Nullable GroupRecords checkpoints;
     private volatile boolean hasOmitted;
     private volatile @Nullable DirectoryWatch watch;
 
@@ -78,7 +79,8 @@ public final class FileTopologyStore extends HistoryStore {
         try {
             DocumentDirectory opened = DocumentDirectory.open(Path.of(path));
             directory = opened;
-            timelines = new GroupRecordFiles(opened, Path.of(path));
+            timelines = new GroupRecordFiles(opened, Path.of(path, "timelines"));
+            checkpoints = new GroupRecordFiles(opened, Path.of(path, "checkpoints"));
             super.configure(configs);
             opened.files().parallelStream()
                     .map(opened::summary)
@@ -171,6 +173,11 @@ public final class FileTopologyStore extends HistoryStore {
     @Override
     public Optional<GroupRecords> timelines() {
         return Optional.ofNullable(timelines);
+    }
+
+    @Override
+    public Optional<GroupRecords> checkpoints() {
+        return Optional.ofNullable(checkpoints);
     }
 
     private DocumentDirectory directory() {

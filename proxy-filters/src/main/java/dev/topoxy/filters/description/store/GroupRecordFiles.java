@@ -12,8 +12,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** The timelines of the {@code file} store: one file per group, in a subdirectory that earlier releases ignore. */
+/** Records of the {@code file} store: one file per group, in a subdirectory that earlier releases ignore. */
 final class GroupRecordFiles implements GroupRecords {
 
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -21,9 +22,9 @@ final class GroupRecordFiles implements GroupRecords {
     private final DocumentDirectory parent;
     private final Path directory;
 
-    GroupRecordFiles(DocumentDirectory parent, Path path) {
+    GroupRecordFiles(DocumentDirectory parent, Path directory) {
         this.parent = parent;
-        this.directory = path.resolve("timelines");
+        this.directory = directory;
     }
 
     @Override
@@ -33,13 +34,34 @@ final class GroupRecordFiles implements GroupRecords {
 
     /** No other proxy can use the directory. */
     @Override
+    public boolean isShared() {
+        return false;
+    }
+
+    @Override
     public long revision(String groupId) {
         return 0;
     }
 
     @Override
     public Optional<byte[]> read(String groupId) throws IOException {
-        try (InputStream in = Files.newInputStream(file(groupId, ".bin"))) {
+        return read(file(groupId, ".bin"));
+    }
+
+    @Override
+    public void readAll(Consumer<byte[]> reader) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.bin")) {
+            for (Path file : files) {
+                read(file).ifPresent(reader);
+            }
+        }
+    }
+
+    private static Optional<byte[]> read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
             return Optional.of(in.readNBytes(MAX_FILE_BYTES));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -47,13 +69,13 @@ final class GroupRecordFiles implements GroupRecords {
     }
 
     @Override
-    public synchronized long write(String groupId, byte[] timeline) throws IOException {
+    public synchronized long write(String groupId, byte[] value) throws IOException {
         parent.restore();
         Files.createDirectories(directory);
         Path unfinished = file(groupId, ".tmp");
         Files.deleteIfExists(unfinished);
         try (FileChannel channel = DocumentDirectory.openForWriting(unfinished, StandardOpenOption.CREATE_NEW)) {
-            Channels.newOutputStream(channel).write(timeline);
+            Channels.newOutputStream(channel).write(value);
             channel.force(true);
         }
         Files.move(unfinished, file(groupId, ".bin"), StandardCopyOption.ATOMIC_MOVE);

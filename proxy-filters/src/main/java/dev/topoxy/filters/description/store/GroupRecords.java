@@ -3,22 +3,29 @@ package dev.topoxy.filters.description.store;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** The place where a description store keeps the timeline of each group, apart from its descriptions. Thread-safe. */
+/** The place where a description store keeps one record of some kind for each group, apart from its descriptions. Thread-safe. */
 public interface GroupRecords {
 
     /** Returns whether the other methods can be used. Does not block. */
     boolean isLoaded();
 
-    /** Returns a number that changes when another proxy writes or removes a group's timeline. Does not block. */
+    /** Returns whether other proxies may write here, too. Does not block. */
+    boolean isShared();
+
+    /** Returns a number that changes when another proxy writes or removes a group's record. Does not block. */
     long revision(String groupId);
 
-    /** Returns a group's timeline, which anyone may have written. Blocks. */
+    /** Returns a group's record, which anyone may have written. Blocks. */
     Optional<byte[]> read(String groupId) throws IOException;
 
-    /** Replaces a group's timeline, and returns its revision. Blocks. */
-    long write(String groupId, byte[] timeline) throws IOException;
+    /** Reads all records, one at a time. Blocks. */
+    void readAll(Consumer<byte[]> reader) throws IOException;
 
-    /** Removes the timelines that were last written before a time. Blocks. */
+    /** Replaces a group's record, and returns its revision. Blocks. */
+    long write(String groupId, byte[] value) throws IOException;
+
+    /** Removes the records that were last written before a time. Blocks. */
     void removeBefore(Instant time) throws IOException;
 }

@@ -47,6 +47,11 @@ public interface TopologyHistory {
         return Optional.empty();
     }
 
+    /** Returns where the store keeps what a proxy needs to know about applications after a restart, if it outlives the process. */
+    default Optional<GroupRecords> checkpoints() {
+        return Optional.empty();
+    }
+
     /** Passes on the id of the proxied cluster, for a store that other clusters may share. Does not block. */
     default void learnClusterId(String clusterId) {}
 

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -64,6 +65,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     private volatile @Nullable TopicDocuments documents;
     private volatile @Nullable KeyOwnership ownership;
     private volatile @Nullable TopicGroupRecords timelines;
+    private volatile @Nullable TopicGroupRecords checkpoints;
     private volatile boolean closed;
 
     /** Groups whose merged document has not been written yet. */
@@ -101,9 +103,13 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         var lookup = new RecordLookup(settings);
         var contents = new TopicDocuments(settings.topic(), history(), share(), lookup, keys, this);
         documents = contents;
-        var places = new TopicGroupRecords(cluster, this::topic, lookup, share());
-        timelines = places;
-        var opened = new SharedTopic(settings, cluster, places.before(contents));
+        var timelinePlaces =
+                new TopicGroupRecords("timeline", cluster, this::topic, lookup, share().part(HeapPart.TIMELINE_INDEX));
+        timelines = timelinePlaces;
+        var checkpointPlaces = new TopicGroupRecords(
+                "checkpoint", cluster, this::topic, lookup, share().part(HeapPart.CHECKPOINT_INDEX));
+        checkpoints = checkpointPlaces;
+        var opened = new SharedTopic(settings, cluster, timelinePlaces.before(checkpointPlaces.before(contents)));
         topic = opened;
         try {
             opened.awaitUsable(settings.startTimeoutMs());
@@ -356,6 +362,11 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     }
 
     @Override
+    public Optional<GroupRecords> checkpoints() {
+        return Optional.ofNullable(checkpoints);
+    }
+
+    @Override
     public void close() {
         closed = true;
         super.close();
@@ -368,5 +379,6 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
             contents.close();
         }
         Optional.ofNullable(timelines).ifPresent(TopicGroupRecords::clear);
+        Optional.ofNullable(checkpoints).ifPresent(TopicGroupRecords::clear);
     }
 }

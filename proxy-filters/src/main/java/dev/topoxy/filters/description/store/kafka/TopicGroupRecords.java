@@ -1,7 +1,6 @@
 package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.core.limit.BoundedMap;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
 import java.io.IOException;
@@ -10,35 +9,47 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * The timelines of the {@code kafka} store: one record per group, with a key that earlier releases skip. A proxy only
+ * Records of the {@code kafka} store: one per group, with a key that earlier releases skip. A proxy only
  * notes where they are, and fetches those of the applications that it shows.
  */
 final class TopicGroupRecords implements GroupRecords {
 
     private record Place(int partition, long offset, long timestampMs) {}
 
+    private final String kind;
     private final ProxiedCluster cluster;
     private final Supplier<SharedTopic> topic;
     private final TopicDocuments.Records records;
     private final BoundedMap<String, Place> places;
 
+    /**
+     * Creates an empty index.
+     *
+     * @param kind the first word of the keys
+     */
     TopicGroupRecords(
-            ProxiedCluster cluster, Supplier<SharedTopic> topic, TopicDocuments.Records records, HeapShare share) {
+            String kind,
+            ProxiedCluster cluster,
+            Supplier<SharedTopic> topic,
+            TopicDocuments.Records records,
+            HeapShare share) {
+        this.kind = kind;
         this.cluster = cluster;
         this.topic = topic;
         this.records = records;
-        this.places = new BoundedMap<>(share.part(HeapPart.TIMELINE_INDEX));
+        this.places = new BoundedMap<>(share);
     }
 
     private String prefix() {
-        return "timeline@" + cluster.id() + ":";
+        return kind + "@" + cluster.id() + ":";
     }
 
-    /** Returns a sink that notes the places of timelines, and passes everything on. */
+    /** Returns a sink that notes the places of these records, and passes everything on. */
     SharedTopic.Sink before(SharedTopic.Sink next) {
         return new SharedTopic.Sink() {
             @Override
@@ -94,6 +105,11 @@ final class TopicGroupRecords implements GroupRecords {
     }
 
     @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
     public long revision(String groupId) {
         Place place = places.get(groupId);
         return place == null ? -1 : place.offset;
@@ -105,8 +121,13 @@ final class TopicGroupRecords implements GroupRecords {
     }
 
     @Override
-    public long write(String groupId, byte[] timeline) throws IOException {
-        return write(new ProducerRecord<>(topic.get().name(), prefix() + groupId, timeline));
+    public void readAll(Consumer<byte[]> reader) {
+        places.keys().forEach(groupId -> read(groupId).ifPresent(reader));
+    }
+
+    @Override
+    public long write(String groupId, byte[] value) throws IOException {
+        return write(new ProducerRecord<>(topic.get().name(), prefix() + groupId, value));
     }
 
     @Override
