@@ -50,6 +50,7 @@ public final class IncidentSuite {
 
     /** Those that take longest start first. */
     static final List<Incident> ALL = Stream.of(
+                    SlowRhythms.ALL,
                     QuietSituations.ALL,
                     BrokerIncidents.ALL,
                     GroupIncidents.ALL,

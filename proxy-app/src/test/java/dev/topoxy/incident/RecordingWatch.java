@@ -121,6 +121,14 @@ final class RecordingWatch extends Watch {
     }
 
     @Override
+    void passFirstCycle(Duration time) {
+        pass(time);
+        long start = quietUntil;
+        quietUntil = recorder.now();
+        marks.add(new Mark.FirstCycle(start, quietUntil));
+    }
+
+    @Override
     void expectEnd() {
         note("recovered");
         long recovery = recorder.now();

@@ -70,6 +70,11 @@ abstract class Watch {
     /** Expects a number within bounds, both inclusive. */
     abstract void expectFigure(Quantity quantity, double min, double max);
 
+    /** Lets the first cycle of a healthy application pass, in which it cannot be told from a faulty one. */
+    void passFirstCycle(Duration time) {
+        pass(time);
+    }
+
     /** Lets time pass. */
     abstract void pass(Duration time);
 

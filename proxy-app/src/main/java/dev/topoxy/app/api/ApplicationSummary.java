@@ -2,6 +2,7 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import dev.topoxy.app.config.NormalLines;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
@@ -14,8 +15,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param whyUnknown present if the status is unknown
  * @param caughtUpInMs present while it is behind and catches up
+ * @param ignoredProblems those that the configuration declares normal
  * @param partitionStates number of partitions in each state that occurs
  */
 public record ApplicationSummary(
@@ -33,7 +37,9 @@ public record ApplicationSummary(
         @Nullable String kind,
         @Nullable String protocol,
         List<Finding> problems,
+        @JsonInclude(Include.NON_EMPTY) List<Finding> ignoredProblems,
         List<RiskEntry> risks,
+@JsonInclude(Include.NON_EMPTY) List<RiskEntry> ignoredRisks,
         @Nullable Double recordsInPerSecond,
         @Nullable Double recordsOutPerSecond,
         @Nullable Long lag,
@@ -94,6 +100,7 @@ public record ApplicationSummary(
      * A problem of the application.
      *
      * @param effect whether it follows from the leading problem, which is the first
+     * @param ifIntended lines of the configuration that declare it normal
      */
     public record Finding(
             String kind,
@@ -108,16 +115,17 @@ public record ApplicationSummary(
             @Nullable String task,
             @Nullable String member,
             @Nullable String command,
+            @Nullable String ifIntended,
             @JsonInclude(Include.NON_EMPTY) List<String> affects) {
 
-        static List<Finding> all(List<Problem> problems) {
+        static List<Finding> all(List<Problem> problems, Function<Problem, Optional<String>> ifIntended) {
             return problems.stream()
                     .map(problem -> of(
-                            problem, problem.kind().isEffectOf(problems.get(0).kind())))
+                            problem, problem.kind().isEffectOf(problems.get(0).kind()), ifIntended))
                     .toList();
         }
 
-        private static Finding of(Problem problem, boolean effect) {
+        private static Finding of(Problem problem, boolean effect, Function<Problem, Optional<String>> ifIntended) {
             return new Finding(
                     Records.word(problem.kind()),
                     Records.word(problem.kind().severity()),
@@ -131,6 +139,7 @@ public record ApplicationSummary(
                     problem.task().orElse(null),
                     problem.member().orElse(null),
                     problem.command().orElse(null),
+                    effect ? null : ifIntended.apply(problem).orElse(null),
                     problem.affects());
         }
     }
@@ -149,8 +158,12 @@ public record ApplicationSummary(
                 cluster.isStopped(application),
                 application.membership().kind().map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),
-                Finding.all(cluster.problems(application.name())),
-                cluster.risks(application).risks().stream().map(RiskEntry::of).toList(),
+                Finding.all(
+                        cluster.problems(application.name()),
+                        problem -> NormalLines.of(cluster.groups().cluster(), application, problem)),
+                Finding.all(cluster.ignoredProblems(application.name()), any -> Optional.empty()),
+cluster.risks(application).risks().stream().map(risk -> RiskEntry.of(risk, NormalLines.of(cluster.groups().cluster(), application, risk))).toList(),
+cluster.ignoredRisks(application).stream().map(RiskEntry::of).toList(),
                 Numbers.rounded(application.recordsPerSecond(Direction.CONSUMED)),
                 Numbers.rounded(application.recordsPerSecond(Direction.PRODUCED)),
                 Numbers.boxed(application.lag()),

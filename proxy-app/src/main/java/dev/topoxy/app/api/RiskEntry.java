@@ -4,6 +4,7 @@ import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.risk.Risk;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param deadline when it can begin at the latest, if time alone brings it about
  * @param command for the first of the topics
+ * @param ifIntended lines of the configuration that declare it normal
  */
 @NullMarked
 public record RiskEntry(
@@ -21,9 +23,14 @@ public record RiskEntry(
         String text,
         List<String> topics,
         @Nullable Instant deadline,
-        @Nullable String command) {
+        @Nullable String command,
+        @Nullable String ifIntended) {
 
     public static RiskEntry of(Risk risk) {
+        return of(risk, Optional.empty());
+    }
+
+    static RiskEntry of(Risk risk, Optional<String> ifIntended) {
         return new RiskEntry(
                 Records.word(risk.kind()),
                 risk.kind().losesData(),
@@ -31,6 +38,7 @@ public record RiskEntry(
                 risk.text(),
                 risk.topics(),
                 Numbers.seconds(risk.deadline()),
-                risk.command().orElse(null));
+                risk.command().orElse(null),
+                ifIntended.orElse(null));
     }
 }

@@ -66,6 +66,7 @@ final class Explanation {
             text.paragraph(INDENT, known.shortages().contains(whyUnknown) ? "" : whyUnknown);
             known.shortages().forEach(shortage -> text.paragraph("", shortage));
             text.problems(known.summary().problems());
+            text.ignored(known.summary().ignoredProblems());
             text.members(known.members());
             text.lag(known);
         });
@@ -91,6 +92,22 @@ final class Explanation {
                 lines.add(INDENT + "$ " + problem.command());
             }
             lines.add(INDENT + "See docs/problems.md#" + problem.kind());
+            ifIntended(problem.ifIntended());
+        }
+    }
+
+    private void ifIntended(@Nullable String configuration) {
+        if (configuration != null) {
+            lines.add(INDENT + "If this is intended, add to Topoxy's configuration:");
+            configuration.lines().forEach(line -> lines.add(INDENT + INDENT + line));
+        }
+    }
+
+    private void ignored(List<Finding> problems) {
+        for (Finding problem : problems) {
+            lines.add("");
+            lines.add("Ignored: " + problem.title());
+            paragraph(INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
         }
     }
 

@@ -111,7 +111,7 @@ final class AccessSection {
             }
             tokens.add(Token.administrator(text));
         });
-        for (SectionReader entry : entries(admin, "tokens", TOKENS)) {
+        for (SectionReader entry : admin.list(TOKENS)) {
             Optional<String> name = entry.get(NAME);
             Optional<Secret> secret = secret(entry);
             Optional<Grant> grant = grant(entry);
@@ -122,15 +122,6 @@ final class AccessSection {
             }
         }
         return tokens;
-    }
-
-    /** Reports a value that is not a list, because a port would stay open if it were ignored. */
-    private static List<SectionReader> entries(SectionReader parent, String name, Section section) {
-        parent.node(name)
-                .filter(node -> node instanceof ConfigNode.Scalar || node instanceof ConfigNode.Mapping)
-                .ifPresent(node -> parent.error(
-                        node.origin(), name, "is " + node.form() + ": specify a list, whose entries start with '- '"));
-        return parent.sections(section);
     }
 
     private static Optional<Secret> secret(SectionReader entry) {
@@ -176,7 +167,7 @@ final class AccessSection {
     }
 
     private static SingleSignOn sso(SectionReader sso) {
-        List<SectionReader> entries = entries(sso, "roles", RULES);
+        List<SectionReader> entries = sso.list(RULES);
         if (entries.isEmpty()) {
             sso.warn("has no roles, so it lets nobody in: add an entry such as {users: '*', role: view} to roles");
         }

@@ -2,6 +2,7 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param queries whether Topoxy asks the brokers for offsets itself
  * @param discover whether Topoxy also lists the applications that do not connect through it
  * @param exportDiscovered whether it exports their lag
+ * @param norms what is normal for its applications
  */
 public record ClusterConfig(
         String name,
@@ -36,7 +38,8 @@ public record ClusterConfig(
         Optional<TelemetrySettings> telemetry,
         boolean queries,
         boolean discover,
-        boolean exportDiscovered) {
+        boolean exportDiscovered,
+        Norms norms) {
 
     /** Returns whether descriptions are in the store that all proxies of a fleet share. */
     boolean hasSharedStore() {

@@ -11,6 +11,7 @@ import dev.topoxy.core.handshake.ProxyProtocolPolicy;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.ServerTlsSettings;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.deploy.KafkaRelease;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.deploy.TopologyChanges;
@@ -187,8 +188,7 @@ final class ClusterSection {
 
     private ClusterSection() {}
 
-    static Cluster read(SectionReader cluster, Mode mode) {
-        String name = cluster.getOrDefault(NAME);
+    static Cluster read(SectionReader cluster, String name, Mode mode, Norms norms) {
         SectionReader topology = cluster.section(TopologySection.SECTION);
         Optional<Path> pluginsDirectory = TopologySection.pluginsDirectory(topology);
         UpstreamSection.Upstream brokers = UpstreamSection.read(cluster, pluginsDirectory);
@@ -240,7 +240,8 @@ final class ClusterSection {
                         telemetry,
                         queries,
                         discover,
-                        exportDiscovered)));
+                        exportDiscovered,
+                        norms)));
     }
 
     private static void checkAddresses(

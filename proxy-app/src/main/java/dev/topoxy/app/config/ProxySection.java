@@ -5,12 +5,14 @@ import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.fleet.Mode;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The settings at the top level of the file, and those for limits and TCP. */
 final class ProxySection {
@@ -165,7 +167,7 @@ final class ProxySection {
                     EVENT_LOOP_THREADS,
                     SHUTDOWN_DELAY,
                     SHUTDOWN_DEADLINE),
-            List.of(AdminSection.SECTION, LIMITS, TCP, ClusterSection.SECTION));
+            List.of(AdminSection.SECTION, LIMITS, TCP, ClusterSection.SECTION, NormalSection.SECTION));
 
     private ProxySection() {}
 
@@ -258,8 +260,13 @@ final class ProxySection {
                     .filter(cluster -> !cluster.has(ClusterSection.NAME))
                     .forEach(cluster -> cluster.error("name is missing: it is required if there are several clusters"));
         }
-        List<Cluster> read = clusters.stream()
-                .map(cluster -> ClusterSection.read(cluster, mode))
+        List<String> names = clusters.stream()
+                .map(cluster -> cluster.getOrDefault(ClusterSection.NAME))
+                .toList();
+        Map<String, Norms> norms = NormalSection.read(root, names);
+        List<Cluster> read = IntStream.range(0, clusters.size())
+                .mapToObj(i -> ClusterSection.read(
+                        clusters.get(i), names.get(i), mode, norms.getOrDefault(names.get(i), Norms.NONE)))
                 .toList();
         if (mode != Mode.VIEWER) {
             read.forEach(cluster -> cluster.config().ifPresent(config -> SharedLogin.check(cluster.reader(), config)));

@@ -149,6 +149,16 @@ final class SectionReader {
         return readers;
     }
 
+    /** Like {@link #sections}, but reports a value that is not a list. */
+    List<SectionReader> list(Section inner) {
+        String name = section.nameOf(inner);
+        node(name)
+                .filter(node -> node instanceof ConfigNode.Scalar || node instanceof ConfigNode.Mapping)
+                .ifPresent(node -> error(
+                        node.origin(), name, "is " + node.form() + ": specify a list, whose entries start with '- '"));
+        return sections(inner);
+    }
+
     /** Returns the path of an existing file that a setting refers to. Reports an error if it cannot be read. */
     Optional<Path> file(ConfigKey<Path> key) {
         return get(key).flatMap(file -> readable(key, file));

@@ -146,7 +146,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 next.telemetry(),
                 fleet,
                 next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty(),
-                next.exportDiscovered()));
+                next.exportDiscovered(),
+                next.norms()));
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),

@@ -4,6 +4,7 @@ import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';
 import {Command} from './command.js';
 import {Icon, Mark} from './icons.js';
+import {IfIntended} from './intended.js';
 import {Name, Sentence} from './text.js';
 
 const LINKS = {
@@ -31,6 +32,7 @@ function Leading({problem, app, cluster, now}) {
         </header>
         <p><${Sentence} text=${problem.text} /></p>
         ${problem.command !== undefined && html`<${Command} text=${problem.command} />`}
+        <${IfIntended} lines=${problem.ifIntended} />
         <footer>
           <a class="link" href=${href({cluster, application: app.application, ...place})}>
             ${LINKS[place.tab]} <${Icon} name="chevronRight" /></a>
@@ -56,6 +58,25 @@ function Others({title, problems, app, now}) {
                 <${Since} problem=${problem} now=${now} /></p>
               <p><${Sentence} text=${problem.text} /> <${ManualLink} problem=${problem} /></p>
               ${!problem.effect && problem.command !== undefined && html`<${Command} text=${problem.command} />`}
+              <${IfIntended} lines=${problem.ifIntended} />
+            </div>
+          </li>`)}
+      </ul>
+    </div>`;
+}
+
+/** Problems that the configuration declares normal. */
+function Ignored({app, now}) {
+  return app.ignoredProblems !== undefined && html`
+    <div class="others ignored">
+      <h3>Ignored</h3>
+      <ul>
+        ${app.ignoredProblems.map(problem => html`
+          <li key=${problem.kind + problem.topic + problem.task}>
+            <${Mark} state="info" decorative />
+            <div>
+              <p><b><${Sentence} text=${problem.title} /></b> <${Since} problem=${problem} now=${now} /></p>
+              <p>The configuration declares this normal. <${ManualLink} problem=${problem} /></p>
             </div>
           </li>`)}
       </ul>
@@ -81,12 +102,15 @@ export function Diagnosis({app, cluster}) {
     return html`
       <section class="card diagnosis calm" aria-label="Status">
         <${Mark} state=${app.status} decorative /><h2>${title}</h2><p><${Sentence} text=${text} /></p>
-      </section>`;
+      </section>
+      ${app.ignoredProblems !== undefined && html`
+        <section class="card diagnosis" aria-label="Ignored"><${Ignored} app=${app} now=${now} /></section>`}`;
   }
   return html`
     <section class="card diagnosis" aria-label="Needs attention">
       <${Leading} problem=${leading} app=${app} cluster=${cluster} now=${now} />
       <${Others} title="Effects" problems=${others.filter(({effect}) => effect)} app=${app} now=${now} />
       <${Others} title="Also" problems=${others.filter(({effect}) => !effect)} app=${app} now=${now} />
+      <${Ignored} app=${app} now=${now} />
     </section>`;
 }

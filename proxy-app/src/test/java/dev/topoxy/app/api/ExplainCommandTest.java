@@ -8,6 +8,8 @@ import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Norm;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.deploy.Deployment;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,20 @@ class ExplainCommandTest extends AbstractApiTest {
                         "The new version was rejected",
                         "Still open.")
                 .doesNotContain("\u001b", "\nStatus: healthy");
+    }
+
+    @Test
+    void an_ignored_problem_is_shown_as_such() throws Exception {
+        model.declare(new Norms(List.of(new Norms.Entry(
+                "orders", new Norm(Optional.empty(), Optional.empty(), Set.of("deployment_refused"))))));
+        rejectDeployment("A store is renamed.");
+
+        assertThat(explain("orders"))
+                .contains("\nIgnored: The new version was rejected\n")
+                .doesNotContain("Status: critical", "Problem:");
+        JsonNode details = json("/api/v1/clusters/main/applications/orders");
+        assertThat(details.path("problems")).isEmpty();
+        assertThat(details.at("/ignoredProblems/0/kind").asText()).isEqualTo("deployment_refused");
     }
 
     @Test

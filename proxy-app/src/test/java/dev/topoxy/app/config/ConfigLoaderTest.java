@@ -12,6 +12,7 @@ import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.deploy.KafkaRelease;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.deploy.TopologyChanges;
@@ -63,7 +64,8 @@ class ConfigLoaderTest {
                         Optional.of(TelemetrySettings.DEFAULT),
                         true,
                         false,
-                        false));
+                        false,
+                        Norms.NONE));
     }
 
     @Test
@@ -199,7 +201,8 @@ class ConfigLoaderTest {
                                                 Duration.ofMillis(72))))),
                                 true,
                                 false,
-                                false),
+                                false,
+                                Norms.NONE),
                         new ClusterConfig(
                                 "two",
                                 ListenSettings.plain(
@@ -217,7 +220,8 @@ class ConfigLoaderTest {
                                 Optional.empty(),
                                 true,
                                 false,
-                                false));
+                                false,
+                                Norms.NONE));
     }
 
     @Test

@@ -52,7 +52,7 @@ import java.util.stream.Stream;
  * @param offsets progress in the partitions that it reads
  * @param errors what brokers have told its clients
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
- *
+ * @param norm what its operator has declared normal
  */
 public record Application(
         String name,
@@ -68,7 +68,8 @@ public record Application(
         MemberHistory memberHistory,
         TopicUse topicUse,
         GroupErrors errors,
-        Optional<DiscoveredGroup> discovered) {
+        Optional<DiscoveredGroup> discovered,
+        Norm norm) {
 
     /** Time between two snapshots that are diagnosed. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -99,6 +100,12 @@ public record Application(
     /** Returns whether a member runs or joins. */
     public boolean hasLiveMembers() {
         return membership.members().stream().anyMatch(member -> stateOf(member).isAlive());
+    }
+
+    /** Returns whether a member is alive, or a consumer that assigns its partitions itself still reads them. */
+    public boolean hasLiveReaders() {
+        return hasLiveMembers()
+                || offsets.lastFetchWithoutMember().filter(fetch -> !Patience.RESTART.hasPassed(fetch, observed.to())).isPresent();
     }
 
     /** Returns the state of a listed member. The brokers do not show heartbeats, so a discovered one runs. */
@@ -349,6 +356,7 @@ public record Application(
         private TopicUse topicUse = TopicUse.NONE;
         private GroupErrors errors = GroupErrors.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
+        private Norm norm = Norm.NONE;
 
         private Builder(String name, Instant time) {
             this.name = name;
@@ -411,6 +419,11 @@ public record Application(
             return this;
         }
 
+        public Builder norm(Norm norm) {
+            this.norm = norm;
+            return this;
+        }
+
         public Application build() {
             return new Application(
                     name,
@@ -425,7 +438,8 @@ public record Application(
                     memberHistory,
                     topicUse,
                     errors,
-                    discovered);
+                    discovered,
+                    norm);
         }
     }
 }

@@ -29,7 +29,7 @@ public final class ClusterOffsets {
     /** As long as the last summary of a proxy is kept. */
     private static final Duration RETENTION = Duration.ofHours(1);
 
-    private static final int SHARE_BYTES_PER_PARTITION = 1_100;
+    private static final int SHARE_BYTES_PER_PARTITION = 1_300;
 
     private final OffsetFeature feature;
     private final OffsetTracker tracker;

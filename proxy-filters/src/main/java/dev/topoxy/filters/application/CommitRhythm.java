@@ -1,19 +1,30 @@
 package dev.topoxy.filters.application;
 
 import java.time.Duration;
-
+import java.util.Collections;
+import java.util.List;
 /**
  * When a group is expected to commit.
  *
  * @param usualWait the time for which it usually lets records wait
  * @param isKnown whether it has committed three times, which is enough to tell
+ * @param waitWhileFetching the longest recent wait for a commit during which it kept fetching
  */
-record CommitRhythm(Duration usualWait, boolean isKnown) {
+record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetching) {
     private static final Duration SHORTEST_WINDOW = Duration.ofSeconds(20);
 
-    static CommitRhythm of(UsualDuration waits) {
+    static CommitRhythm of(UsualDuration waits, UsualDuration waitsWhileFetching) {
+        Duration longest = waitsWhileFetching.longest();
         return new CommitRhythm(
-                waits.isKnown() ? waits.usual() : Patience.COMMIT.orLonger(waits.longest()), waits.isKnown());
+                waits.isKnown() ? waits.usual() : Patience.COMMIT.orLonger(waits.longest()),
+                waits.isKnown(),
+                // A consumer may leave its last records uncommitted until more arrive, which can take hours.
+                Collections.min(List.of(longest, Patience.FIRST_COMMITS.duration())));
+    }
+
+    /** Returns whether the group keeps fetching between commits that are too far apart to show its rate. */
+    boolean isRare() {
+        return waitWhileFetching.toMillis() > PartitionProgress.WINDOW_MS;
     }
 
     /** Returns the time within which a commit is due. Sparse input makes an interval look shorter than it is. */
@@ -33,9 +44,11 @@ record CommitRhythm(Duration usualWait, boolean isKnown) {
      * @param keepsFetching whether the partition was fetched within {@link Patience#OFFSETS}
      */
     Duration blockedAfter(boolean keepsFetching) {
-        return keepsFetching && !isKnown
-                ? Patience.FIRST_COMMITS.duration()
-                : Patience.BLOCKED.orLonger(usualWait.multipliedBy(2).plus(Application.INTERVAL));
+        if (keepsFetching && !isKnown) {
+            return Patience.FIRST_COMMITS.orLonger(usualWait.multipliedBy(2));
+        }
+        Duration wait = keepsFetching ? Collections.max(List.of(usualWait, waitWhileFetching)) : usualWait;
+        return Patience.BLOCKED.orLonger(wait.multipliedBy(2).plus(Application.INTERVAL));
     }
 
     /** Returns the milliseconds over which rates are averaged, which cover two commits of most groups. */

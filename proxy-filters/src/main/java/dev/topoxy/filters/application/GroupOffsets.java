@@ -23,7 +23,9 @@ import java.util.stream.Stream;
  * @param partitions sorted by topic and number
  * @param outputs the partitions that the group has written to recently
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
+  * @param lastFetchWithoutMember last fetch of its consumers, if they assign their partitions themselves
  * @param commitInterval the time within which it usually commits; at least 30 s
+ * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
  * @param lastStall the latest period that is over in which records waited for longer than that
  * @param lastReset last time at which a tool set its offsets
  * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
@@ -33,8 +35,9 @@ import java.util.stream.Stream;
 public record GroupOffsets(
         List<PartitionOffsets> partitions,
         List<Output> outputs,
-        Optional<Instant> lastCommit,
+        Optional<Instant> lastCommit, Optional<Instant> lastFetchWithoutMember,
         Duration commitInterval,
+        Optional<Duration> usualPause,
         Optional<Stalled> lastStall,
         Optional<Instant> lastReset,
         boolean runsElsewhere,
@@ -50,8 +53,9 @@ public record GroupOffsets(
     public static final GroupOffsets NONE = new GroupOffsets(
             List.of(),
             List.of(),
-            Optional.empty(),
+            Optional.empty(), Optional.empty(),
             Duration.ZERO,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             false,
@@ -75,8 +79,8 @@ public record GroupOffsets(
         return new GroupOffsets(
                 matching,
                 outputs,
-                lastCommit,
-                commitInterval,
+                lastCommit, lastFetchWithoutMember, commitInterval,
+                usualPause,
                 lastStall,
                 lastReset,
                 runsElsewhere,
@@ -202,7 +206,7 @@ public record GroupOffsets(
         return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND);
     }
 
-    /** Returns whether all partitions are current or catch up. */
+    /** Returns whether all partitions are current, catch up, or have their normal delay. */
     public boolean isKeepingUp(Instant now) {
         Map<Optional<String>, List<PartitionOffsets>> byMember =
                 partitions.stream().collect(Collectors.groupingBy(PartitionOffsets::member));
@@ -221,7 +225,9 @@ public record GroupOffsets(
         boolean advances = ofMember.stream()
                 .flatMap(each -> each.commit().stream())
                 .anyMatch(commit -> commit.advanced() && commit.since().isAfter(recently));
-        return ofMember.stream().allMatch(each -> each.state() == PartitionState.CURRENT)
+        return ofMember.stream()
+                        .allMatch(each -> each.state() == PartitionState.CURRENT
+                                || each.timeliness() == PartitionOffsets.Timeliness.ON_TIME)
                 || (areMeasured
                         && advances
                         && PartitionOffsets.Trend.sum(ofMember)

@@ -5,16 +5,18 @@ import dev.topoxy.filters.application.PartitionProgress.Move;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.OffsetQuestions;
+import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.Uptime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -26,6 +28,9 @@ final class GroupProgress {
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
     private final UsualDuration commitWaits;
+    private final UsualDuration waitsWhileFetching;
+    private final Map<String, UsualDelay> delays = new HashMap<>();
+    private JobSchedule schedule = JobSchedule.NONE;
     private long stalledFrom = Uptime.NEVER;
     private long stalledTo = Uptime.NEVER;
     private long resetAt = Uptime.NEVER;
@@ -37,18 +42,24 @@ final class GroupProgress {
      */
     record Result(GroupOffsets offsets, Function<OffsetSources, OffsetQuestions> questions, boolean isDeleted) {}
 
+    /** The milliseconds for which records had waited for a commit, while they were read and while they were fetched. */
+    private record Wait(long whileReading, long whileFetching) {}
+
     GroupProgress(long now) {
-        this(now, new UsualDuration());
+        this(now, new UsualDuration(), new UsualDuration());
     }
 
-    private GroupProgress(long createdAt, UsualDuration commitWaits) {
+    private GroupProgress(long createdAt, UsualDuration commitWaits, UsualDuration waitsWhileFetching) {
         this.createdAt = createdAt;
         this.commitWaits = commitWaits;
+        this.waitsWhileFetching = waitsWhileFetching;
     }
 
     /** Returns a copy, which a reader can update without changing what the next diagnosis finds. */
     synchronized GroupProgress copy() {
-        GroupProgress copy = new GroupProgress(createdAt, commitWaits.copy());
+        GroupProgress copy = new GroupProgress(createdAt, commitWaits.copy(), waitsWhileFetching.copy());
+        copy.delays.putAll(delays);
+        copy.schedule = schedule;
         partitions.forEach((name, progress) -> copy.partitions.put(name, progress.copy()));
         copy.stalledFrom = stalledFrom;
         copy.stalledTo = stalledTo;
@@ -68,13 +79,20 @@ final class GroupProgress {
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
         partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
 
-        CommitRhythm rhythm = CommitRhythm.of(commitWaits);
-        LongSummaryStatistics waits = new LongSummaryStatistics();
-        List<PartitionFigures> figures =
-                read.stream().map(each -> update(each, group, rhythm, waits)).toList();
-        if (waits.getCount() > 0) {
-            commitWaits.add(waits.getMax());
-        }
+        delays.keySet()
+                .retainAll(read.stream().map(each -> each.facts().topic()).collect(Collectors.toSet()));
+
+        CommitRhythm rhythm = CommitRhythm.of(commitWaits, waitsWhileFetching);
+        List<Wait> waits = new ArrayList<>();
+        List<PartitionFigures> figures = read.stream()
+                .map(each -> update(each, group, rhythm, waits::add))
+                .toList();
+        waits.stream().mapToLong(Wait::whileReading).max().ifPresent(commitWaits::add);
+        waits.stream().mapToLong(Wait::whileFetching).max().ifPresent(waitsWhileFetching::add);
+        schedule = schedule.after(
+                read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
+                group.observedUntil(),
+                time -> figures.stream().allMatch(each -> each.isProcessedUntil(time)));
         Duration followedFor = Duration.ofMillis(group.now().millis() - createdAt);
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
@@ -84,15 +102,22 @@ final class GroupProgress {
 
     /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
     private PartitionFigures update(
-            ReadPartition partition, GroupSituation group, CommitRhythm rhythm, LongConsumer waits) {
+            ReadPartition partition, GroupSituation group, CommitRhythm rhythm, Consumer<Wait> waits) {
         PartitionProgress progress = partitions.computeIfAbsent(partition.name(), first -> new PartitionProgress());
         Position position = Position.of(partition.facts(), group.commits());
         long waitingSince = progress.since(Condition.WAITING);
         long unprocessedSince = progress.since(Condition.WAITING, Condition.READING);
+        long fetchedSince = progress.since(Condition.WAITING, Condition.FETCHED);
+        long uncommittedSince = progress.since(Condition.BEFORE_FIRST_COMMIT);
         Move move = progress.move(partition, position, group);
+        if (uncommittedSince != Uptime.NEVER
+                && group.lastCommitOfReader(partition.facts()).isPresent()) {
+            // Until now, its fetches have counted as progress.
+            waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0));
+        }
         if (move == Move.ADVANCED) {
             if (position.isCommit()) {
-                waits.accept(unprocessedSince == Uptime.NEVER ? 0 : Math.max(0, progress.movedAt() - unprocessedSince));
+                waits.accept(new Wait(untilMove(progress, unprocessedSince), untilMove(progress, fetchedSince)));
             }
             Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
             if (waited.compareTo(rhythm.interval()) > 0) {
@@ -106,9 +131,31 @@ final class GroupProgress {
         } else if (move == Move.RESET) {
             resetAt = Math.max(resetAt, progress.movedAt());
         }
+        // The next sample of the log forgets when the processed records have arrived.
+        OptionalLong delay =
+                move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
         PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm);
         figures.noteConditions(move);
+        if (delay.isPresent()
+                && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
+            noteDelay(partition.facts().topic(), delay.getAsLong(), progress.movedAt());
+        }
         return figures;
+    }
+
+    private static long untilMove(PartitionProgress progress, long since) {
+        return since == Uptime.NEVER ? 0 : Math.max(0, progress.movedAt() - since);
+    }
+
+    private void noteDelay(String topic, long waited, long now) {
+        delays.compute(topic, (same, usual) -> usual == null ? UsualDelay.of(waited, now) : usual.after(waited, now));
+    }
+
+    private Optional<Duration> normalDelay(String topic, GroupSituation group) {
+        return group.application()
+                .norm()
+                .maxDelay()
+                .or(() -> Optional.ofNullable(delays.get(topic)).map(UsualDelay::normal));
     }
 
     private GroupOffsets snapshot(
@@ -124,7 +171,13 @@ final class GroupProgress {
                     long memberAdvancedAt = each.partition().member().isPresent()
                             ? advancedAt.getOrDefault(each.partition().memberId(), Uptime.NEVER)
                             : each.progress().advancedAt();
-                    return new PartitionAssessment(each, group, rhythm, memberAdvancedAt, runsElsewhere);
+                    return new PartitionAssessment(
+                            each,
+                            group,
+                            rhythm,
+                            memberAdvancedAt,
+                            runsElsewhere,
+                            normalDelay(each.partition().facts().topic(), group));
                 })
                 .toList();
         GroupFacts facts = group.facts();
@@ -138,7 +191,13 @@ final class GroupProgress {
                         .flatMap(each ->
                                 group.lastCommitOfReader(each.partition().facts()).stream())
                         .max(Comparator.naturalOrder()),
+                all.stream()
+                        .filter(any -> !group.hasHadMembers())
+                        .flatMap(each -> each.partition().facts().fetch().stream())
+                        .map(PartitionFacts.Fetch::at)
+                        .max(Comparator.naturalOrder()),
                 rhythm.interval(),
+                schedule.usualPause(),
                 now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
                 now.toOptional(resetAt),
                 runsElsewhere,

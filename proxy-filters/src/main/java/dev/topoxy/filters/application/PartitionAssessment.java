@@ -24,6 +24,7 @@ final class PartitionAssessment {
     private static final String NO_OFFSETS = "Topoxy waits for its offsets.";
     private static final String NOT_BEGUN = "Its member has not begun to read it.";
     private static final String NO_COMMIT_YET = "Records wait, and Topoxy has not seen a commit yet.";
+    private static final String NOT_FETCHED = "Nothing fetches its records, and the next commit is not due yet.";
     private static final String NO_MEMBER =
             "Records are overdue, and no member that uses a proxy is known to read them.";
 
@@ -34,19 +35,22 @@ final class PartitionAssessment {
     private final Optional<Backlog> backlog;
     private final Duration memberWithoutProgress;
     private final boolean groupRunsElsewhere;
+    private final Optional<Duration> normalDelay;
 
     /**
      * Creates the assessment.
      *
      * @param memberAdvancedAt the last progress of the partition's member in any of its partitions
      * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
+     * @param normalDelay how long the records of the topic may wait, if that was declared or has been learned
      */
     PartitionAssessment(
             PartitionFigures figures,
             GroupSituation group,
             CommitRhythm rhythm,
             long memberAdvancedAt,
-            boolean groupRunsElsewhere) {
+            boolean groupRunsElsewhere,
+            Optional<Duration> normalDelay) {
         this.figures = figures;
         this.facts = figures.partition().facts();
         this.group = group;
@@ -54,6 +58,7 @@ final class PartitionAssessment {
         this.backlog = figures.backlog();
         this.memberWithoutProgress = Duration.ofMillis(group.observedUntil() - memberAdvancedAt);
         this.groupRunsElsewhere = groupRunsElsewhere;
+        this.normalDelay = normalDelay;
     }
 
     private PartitionState state() {
@@ -71,7 +76,9 @@ final class PartitionAssessment {
         } else if (isHeld()) {
             return PartitionState.HELD;
         } else if (backlog.get().overdue() == 0) {
-            return figures.mayHaveWaitedLong() ? PartitionState.UNKNOWN : PartitionState.CURRENT;
+            return figures.mayHaveWaitedLong() || figures.hasStoppedFetching()
+                    ? PartitionState.UNKNOWN
+                    : PartitionState.CURRENT;
         } else if (group.isRebalancing()) {
             return PartitionState.REBALANCING;
         }
@@ -91,6 +98,7 @@ final class PartitionAssessment {
      *   <li>The committed offset is known, and records wait after it.
      *   <li>One running member has read the partition, and was not idle at the end of a log that has stopped growing.
      *   <li>That member has committed in none of its partitions. It may work off one after another.
+     *   <li>The first record has waited for longer than is normal.
      * </ol>
      */
     private boolean isBlocked() {
@@ -98,7 +106,8 @@ final class PartitionAssessment {
         return group.isCurrent(figures.commitKnownAt())
                 && figures.hasRecordsForCertain()
                 && figures.unprocessedFor().compareTo(patience) >= 0
-                && memberWithoutProgress.compareTo(patience) >= 0;
+                && memberWithoutProgress.compareTo(patience) >= 0
+                && figures.ageMillis() >= normalDelay.orElse(Duration.ZERO).toMillis();
     }
 
     private boolean isHeld() {
@@ -108,7 +117,7 @@ final class PartitionAssessment {
     }
 
     private boolean isRead() {
-        return figures.hasLiveMember() ? figures.hasBegunToRead() : memberCommits();
+        return figures.hasLiveMember() ? figures.hasBegunToRead() : figures.isReadWithoutMember() || memberCommits();
     }
 
     private boolean memberCommits() {
@@ -118,7 +127,7 @@ final class PartitionAssessment {
     private String whyUnknown() {
         if (backlog.isPresent()) {
             if (backlog.get().overdue() == 0) {
-                return NO_COMMIT_YET;
+                return figures.hasStoppedFetching() ? NOT_FETCHED : NO_COMMIT_YET;
             }
             return figures.hasLiveMember() ? NOT_BEGUN : NO_MEMBER;
         }
@@ -161,6 +170,7 @@ final class PartitionAssessment {
                 .arrivingPerSecond(figures.arrivingPerSecond())
                 .eventDelay(figures.eventDelay())
                 .trend(memberCommits() ? figures.trend() : Optional.empty())
+                .timeliness(figures.timeliness(normalDelay))
                 .blockage(
                         state == PartitionState.BLOCKED
                                 ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))

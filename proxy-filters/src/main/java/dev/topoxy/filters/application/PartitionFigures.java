@@ -1,6 +1,7 @@
 package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.application.PartitionProgress.Condition;
 import dev.topoxy.filters.application.PartitionProgress.Move;
@@ -15,6 +16,9 @@ import java.util.OptionalDouble;
 /** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
 final class PartitionFigures {
     private static final long SHORTEST_TREND_MS = 20_000;
+
+    /** A backlog varies by chance with the square root of the records that pass. Bursts multiply that. */
+    private static final int BEYOND_CHANCE = 8;
 
     private final ReadPartition partition;
     private final PartitionFacts facts;
@@ -56,11 +60,17 @@ final class PartitionFigures {
         }
 
         long now = group.observedUntil();
-        boolean isRead = hasLiveMember() && hasBegunToRead() && !isRestoring();
-        progress.note(Condition.READING, isRead && memberIs(MemberState.RUNNING) && !isIdle(), now);
+        progress.note(
+                Condition.BEFORE_FIRST_COMMIT,
+                !group.commits() && position.seek() >= 0 && readableEnd() > position.seek(),
+                now);
+        progress.note(Condition.FETCHED, partition.isFetched(group), now);
+        facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
+        boolean isRead = ((hasLiveMember() && hasBegunToRead()) || isReadWithoutMember()) && !isRestoring();
+        progress.note(Condition.READING, isRead && !memberIs(MemberState.JOINING) && !isIdle(), now);
         progress.note(
                 Condition.OVERDUE,
-                isRead && group.isCurrent(commitKnownAt()) && overdue() > Position.LIKELY_MARKERS,
+                isRead && group.isCurrent(commitKnownAt()) && behind(Duration.ZERO) > Position.LIKELY_MARKERS,
                 now);
     }
 
@@ -82,6 +92,24 @@ final class PartitionFigures {
 
     boolean hasLiveMember() {
         return memberIs(MemberState.RUNNING) || memberIs(MemberState.JOINING);
+    }
+
+    /** Returns whether a consumer that assigns its partitions itself, as that of Flink does, fetches this one. */
+    boolean isReadWithoutMember() {
+        return !group.hasHadMembers() && partition.isFetched(group);
+    }
+
+    /** Returns whether the group may commit so rarely that its fetches show its progress better. */
+    private boolean fetchesShowProgress() {
+        return group.commits()
+                && (rhythm.isRare() || !rhythm.isKnown())
+                && partition.isFetched(group)
+                && stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
+    boolean hasStoppedFetching() {
+        return rhythm.isRare() && !partition.isFetched(group) && unfetched(Duration.ZERO) > 0;
     }
 
     /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
@@ -187,17 +215,78 @@ final class PartitionFigures {
     }
 
     /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
-    private long overdue() {
-        long commitDue = group.observedUntil()
-                - rhythm.interval().plus(Application.INTERVAL).toMillis();
-        long arrivedBy = Math.max(progress.advancedAt(), commitDue)
-                - Patience.OVERDUE.duration().toMillis();
-        return recordsBefore(Math.min(readableEnd(), (long) progress.ends().at(arrivedBy)));
+    private long overdue(Duration delay) {
+        return arrivedBefore(Math.max(progress.advancedAt(), commitDue()), delay, progress.offset());
     }
 
-    private long ageMillis() {
+    private long commitDue() {
+        return group.observedUntil()
+                - rhythm.interval().plus(Application.INTERVAL).toMillis();
+    }
+
+    /** Returns the overdue records that show a slow reader, and not merely a rare commit. */
+    private long behind(Duration delay) {
+        if (!fetchesShowProgress()) {
+            return overdue(delay);
+        }
+        long atLastCommit = progress.advancedAt() == Uptime.NEVER
+                ? 0
+                : arrivedBefore(progress.advancedAt(), delay, progress.offset());
+        return Math.max(atLastCommit, unfetched(delay));
+    }
+
+    private long unfetched(Duration delay) {
+        long fetchedTo = facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L);
+        return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
+    }
+
+    /** Returns the records from an offset on that were overdue at a time, if they may wait for a delay. */
+    private long arrivedBefore(long time, Duration delay, long from) {
+        long arrivedBy = time - Patience.OVERDUE.duration().plus(delay).toMillis();
+        return progress.offset() < 0
+                ? 0
+                : position.records(
+                        from, Math.min(readableEnd(), (long) progress.ends().at(arrivedBy)));
+    }
+
+    long ageMillis() {
         long now = group.now().millis();
         return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
+    }
+
+    /** Returns whether the oldest waiting record was there before the partition was first seen. */
+    private boolean isAgeUnknown() {
+        return recordsBefore(progress.firstEnd()) > 0;
+    }
+
+    /** Returns whether all records are processed that had arrived by a time. */
+    boolean isProcessedUntil(long time) {
+        return arrivedBefore(time, Duration.ZERO, progress.offset()) <= Position.LIKELY_MARKERS;
+    }
+
+    /**
+     * Compares the wait of the records with the delay that is normal for their topic.
+     *
+     * @param normal empty if none was declared, and none has been learned yet
+     */
+    Timeliness timeliness(Optional<Duration> normal) {
+        if (normal.isEmpty()) {
+            return mayBeConstantDelay() ? Timeliness.UNKNOWN : Timeliness.LATE;
+        } else if (Duration.ofMillis(ageMillis()).compareTo(normal.get()) < 0) {
+            return isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
+        }
+        return !normal.get().isZero() && behind(normal.get()) == 0 ? Timeliness.ON_TIME : Timeliness.LATE;
+    }
+
+    /** Returns whether the backlog has kept its size since it was first seen, and is not too old for that. */
+    private boolean mayBeConstantDelay() {
+        long arrived = readableEnd() - progress.firstEnd();
+        long processed = progress.offset() - progress.firstOffset();
+        double inLongestDelay =
+                growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0)
+                        * Patience.USUAL_DELAY.duration().toSeconds();
+        return arrived - processed < BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
+                && records() < inLongestDelay;
     }
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
@@ -227,7 +316,7 @@ final class PartitionFigures {
                 ? Optional.of(new Backlog(
                         progress.offset(),
                         records(),
-                        mayBeMarkers ? 0 : overdue(),
+                        mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO)),
                         Duration.ofMillis(ageMillis()),
                         stalled(),
                         mayBeMarkers))
@@ -249,7 +338,11 @@ final class PartitionFigures {
     }
 
     OptionalDouble consumedPerSecond() {
-        if (!group.isCurrent(commitKnownAt()) || isBetweenRareCommits()) {
+        if (!group.isCurrent(commitKnownAt())) {
+            return OptionalDouble.empty();
+        } else if (fetchesShowProgress() && rhythm.isRare()) {
+            return fetchedPerSecond();
+        } else if (isBetweenRareCommits()) {
             return OptionalDouble.empty();
         }
         boolean hasStopped =
@@ -282,6 +375,22 @@ final class PartitionFigures {
                                 group.observedUntil() - rhythm.late().toMillis())));
     }
 
+    private OptionalDouble fetchedPerSecond() {
+        return inRecords(progress.fetches()
+                .perSecond(PartitionProgress.WINDOW_MS, progress.fetches().lastTime()));
+    }
+
+    /** Returns the rate of a reader that is behind. If it fetches all at once, only its last commits show that. */
+    private OptionalDouble workedOffPerSecond() {
+        if (!fetchesShowProgress()) {
+            return progressPerSecond();
+        }
+        return unfetched(Duration.ZERO) > 0
+                ? fetchedPerSecond()
+                : inRecords(progress.positions()
+                        .perSecond(rhythm.window(), progress.positions().lastTime()));
+    }
+
     OptionalDouble arrivingPerSecond() {
         return group.isCurrent(endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
     }
@@ -303,7 +412,7 @@ final class PartitionFigures {
     Optional<Trend> trend() {
         long window = Math.min(Patience.TREND.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3));
         OptionalDouble arriving = growthPerSecond(window);
-        OptionalDouble consumed = progressPerSecond();
+        OptionalDouble consumed = workedOffPerSecond();
         return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
                 ? Optional.of(new Trend(
                         group.observedSince(progress.since(Condition.OVERDUE)),

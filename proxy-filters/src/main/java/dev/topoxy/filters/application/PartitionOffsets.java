@@ -28,6 +28,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param arrivingPerSecond average growth of the partition
  * @param eventDelay how far Kafka Streams is behind by the timestamps of its records; zero if none wait
  * @param trend present while records are overdue, although the member commits
+ * @param timeliness whether the records wait for longer than is normal for their topic
  * @param blockage present if the partition is blocked
  * @param openTransaction present if it is held
  */
@@ -48,6 +49,7 @@ public record PartitionOffsets(
         OptionalDouble arrivingPerSecond,
         Optional<Duration> eventDelay,
         Optional<Trend> trend,
+        Timeliness timeliness,
         Optional<Blockage> blockage,
         Optional<OpenTransaction> openTransaction,
         Optional<Loss> loss) {
@@ -115,6 +117,15 @@ public record PartitionOffsets(
         }
     }
 
+    /** How the wait of records compares with the delay that was declared or learned for their topic. */
+    public enum Timeliness {
+        ON_TIME,
+        /** They wait for longer, or their topic has no normal delay. */
+        LATE,
+        /** They were there before Topoxy saw the partition, and may be on time. */
+        UNKNOWN
+    }
+
     /**
      * Records that their member does not process.
      *
@@ -165,6 +176,7 @@ public record PartitionOffsets(
         private OptionalDouble arrivingPerSecond = OptionalDouble.empty();
         private Optional<Duration> eventDelay = Optional.empty();
         private Optional<Trend> trend = Optional.empty();
+        private Timeliness timeliness = Timeliness.LATE;
         private Optional<Blockage> blockage = Optional.empty();
         private Optional<OpenTransaction> openTransaction = Optional.empty();
         private Optional<Loss> loss = Optional.empty();
@@ -239,6 +251,11 @@ public record PartitionOffsets(
             return this;
         }
 
+        public Builder timeliness(Timeliness timeliness) {
+            this.timeliness = timeliness;
+            return this;
+        }
+
         public Builder blockage(Optional<Blockage> blockage) {
             this.blockage = blockage;
             return this;
@@ -272,6 +289,7 @@ public record PartitionOffsets(
                     arrivingPerSecond,
                     eventDelay,
                     trend,
+                    timeliness,
                     blockage,
                     openTransaction,
                     loss);

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class PartitionProgress {
 
     private final OffsetCurve ends;
     private final OffsetCurve positions;
+    private final OffsetCurve fetches;
 
     private String memberId = "";
     private boolean isMemberGuessed;
@@ -45,6 +47,7 @@ final class PartitionProgress {
     private long seek = -1;
     private long lastStable = -1;
     private long firstEnd = -1;
+    private long firstOffset = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
     private long advancedAt = Uptime.NEVER;
@@ -60,6 +63,10 @@ final class PartitionProgress {
         WAITING,
         /** One running member reads the partition, and is expected to commit. */
         READING,
+        /** The partition has records, and the group has never committed. */
+        BEFORE_FIRST_COMMIT,
+        /** The partition is being fetched. */
+        FETCHED,
         /** Records are overdue, although one member reads them. */
         OVERDUE,
         /** One transaction is open at the last stable offset. */
@@ -72,16 +79,18 @@ final class PartitionProgress {
     record Gap(long from, long to, long noticedAt) {}
 
     PartitionProgress() {
-        this(new OffsetCurve(), new OffsetCurve());
+        // The ends reach back to the oldest waiting record, and tell its age.
+        this(new OffsetCurve(16), new OffsetCurve(8), new OffsetCurve(4));
     }
 
-    private PartitionProgress(OffsetCurve ends, OffsetCurve positions) {
+    private PartitionProgress(OffsetCurve ends, OffsetCurve positions, OffsetCurve fetches) {
         this.ends = ends;
         this.positions = positions;
+        this.fetches = fetches;
     }
 
     PartitionProgress copy() {
-        PartitionProgress copy = new PartitionProgress(ends.copy(), positions.copy());
+        PartitionProgress copy = new PartitionProgress(ends.copy(), positions.copy(), fetches.copy());
         copy.memberId = memberId;
         copy.isMemberGuessed = isMemberGuessed;
         copy.readAt = readAt;
@@ -90,6 +99,7 @@ final class PartitionProgress {
         copy.seek = seek;
         copy.lastStable = lastStable;
         copy.firstEnd = firstEnd;
+        copy.firstOffset = firstOffset;
         copy.lastMove = lastMove;
         copy.movedAt = movedAt;
         copy.advancedAt = advancedAt;
@@ -188,12 +198,14 @@ final class PartitionProgress {
     /** Forgets the rate of the group, which says nothing about another member or offset. */
     void measureAnew() {
         positions.clear();
+        fetches.clear();
         since.remove(Condition.OVERDUE);
     }
 
     /** Adds the latest bounds of the log, and the position of the group if it is exact. */
     void sample(PartitionFacts.Log log, boolean isWaiting, Move move, GroupSituation group) {
         firstEnd = firstEnd < 0 ? log.end() : firstEnd;
+        firstOffset = firstOffset < 0 ? offset : firstOffset;
         long knownAt = group.now().toMillis(log.knownAt());
         ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
         ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
@@ -219,6 +231,12 @@ final class PartitionProgress {
                 Condition.TRANSACTION_OPEN,
                 log.readableEnd() < log.end(),
                 log.openSince().map(group.now()::toMillis).orElse(knownAt));
+    }
+
+    /** Adds the offset from which the group fetches. */
+    void sampleFetch(long time, long from) {
+        fetches.add(time, from);
+        fetches.forgetBefore(time - WINDOW_MS);
     }
 
     /** Records whether a condition holds. If it has just begun, that was at the given time. */
@@ -268,6 +286,18 @@ final class PartitionProgress {
         return firstEnd;
     }
 
+    /** Returns how long the last processed record had waited, unless it was there before the log was first seen. */
+    OptionalLong waitOfLastRecord() {
+        return firstEnd >= 0 && processedTo > firstEnd
+                ? OptionalLong.of(Math.max(0, movedAt - ends.timeAbove(processedTo - 1, movedAt)))
+                : OptionalLong.empty();
+    }
+
+    /** Returns the position of the group when it was first seen. */
+    long firstOffset() {
+        return firstOffset;
+    }
+
     Move lastMove() {
         return lastMove;
     }
@@ -293,6 +323,11 @@ final class PartitionProgress {
     /** Returns the position of the group over time. */
     OffsetCurve positions() {
         return positions;
+    }
+
+    /** Returns the offset from which the group fetches over time. */
+    OffsetCurve fetches() {
+        return fetches;
     }
 
     /** Returns how long the long transactions in this partition usually take. */

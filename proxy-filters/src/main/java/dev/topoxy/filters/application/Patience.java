@@ -15,7 +15,7 @@ public enum Patience {
             "A member without heartbeats is silent. Two of its own intervals count if they are longer."),
     RESTART(
             Duration.ofMinutes(1),
-            "An application without a running member has stopped, and a silent member is missed."),
+            "An application that neither runs a member nor fetches has stopped, and a silent member is missed. A job gets its usual pause and a quarter on top."),
 
     REMOVAL_SHOWN(Duration.ofMinutes(30), "A removed member is reported, unless others have taken over its tasks."),
 
@@ -34,6 +34,8 @@ public enum Patience {
     BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
     TREND(Duration.ofMinutes(2), "The input of an application that is behind is averaged over this time at most."),
     FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
+    USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
+    DELAY_KEPT(Duration.ofHours(6), "The shortest delay of a topic remains its usual one, at least."),
 
     // Errors.
     ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
@@ -64,6 +66,9 @@ public enum Patience {
 
     // Problems.
     RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
+    RELAPSE(
+            Duration.ofMinutes(2),
+            "The same for a problem that has returned within this time, so that it does not flap."),
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
 
     AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),

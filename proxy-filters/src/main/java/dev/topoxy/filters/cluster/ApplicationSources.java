@@ -1,5 +1,6 @@
 package dev.topoxy.filters.cluster;
 
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.version.GroupCatalog;
@@ -18,4 +19,5 @@ record ApplicationSources(
         TopologyVersions versions,
         LiveMetrics metrics,
         DiscoveredGroups discovered,
-        boolean exportsDiscovered) {}
+        boolean exportsDiscovered,
+        Norms norms) {}

@@ -9,6 +9,7 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.diagnosis.UnknownStatus;
+import dev.topoxy.filters.risk.Risk;
 import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.timeline.ApplicationTimeline;
@@ -16,6 +17,7 @@ import dev.topoxy.filters.traffic.RejectedClient;
 import dev.topoxy.filters.version.DescriptionSizes;
 import dev.topoxy.filters.version.Group;
 import dev.topoxy.filters.version.GroupCatalog;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -199,16 +201,46 @@ public final class Applications {
 
     /** Returns the problems of an application, the leading one first. They name no hidden application. */
     public List<Problem> problems(String name) {
-        List<Problem> reported = ifVisible(name, () -> problems.reported(name), List.of());
+        return restricted(ifVisible(name, () -> problems.reported(name), List.of()));
+    }
+
+    /** Returns the problems that the operator has declared normal. They do not count for the status or for metrics. */
+    public List<Problem> ignoredProblems(String name) {
+        return restricted(ifVisible(name, () -> problems.ignored(name), List.of()));
+    }
+
+    private List<Problem> restricted(List<Problem> found) {
         return groups.isRestricted()
-                ? reported.stream()
+                ? found.stream()
                         .map(problem -> problem.restrictedTo(groups::shows))
                         .toList()
-                : reported;
+                : found;
+    }
+
+    /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
+    public boolean isLagNormal(String name) {
+        GroupOffsets offsets = offsetsHere(name);
+        Optional<Duration> maxDelay = snapshots.sources().norms().of(name).maxDelay();
+        return ignoredProblems(name).stream().anyMatch(problem -> problem.kind().delaysOthers())
+                || (problems(name).isEmpty() && offsets.usualPause().isPresent())
+                || offsets.age()
+                        .flatMap(age -> maxDelay.filter(max -> age.compareTo(max) <= 0))
+                        .isPresent();
     }
 
     /** Returns the risks of an application. They do not change its status. */
     public RiskReport risks(Application application) {
+        return allRisks(application).without(application.norm()::ignores);
+    }
+
+    /** Returns the risks that the operator has declared normal. */
+    public List<Risk> ignoredRisks(Application application) {
+        return allRisks(application).risks().stream()
+                .filter(risk -> application.norm().ignores(risk.kind()))
+                .toList();
+    }
+
+    private RiskReport allRisks(Application application) {
         return ifVisible(application.name(), () -> diagnostician.risks(application), RiskReport.NONE);
     }
 

@@ -8,6 +8,7 @@ import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.cluster.ModelSettings.DescriptionStore;
@@ -51,8 +52,8 @@ import java.util.Optional;
  */
 public final class ClusterModel implements Feature, AutoCloseable {
 
-    private static final ModelSettings ALL_OFF =
-            new ModelSettings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+    private static final ModelSettings ALL_OFF = new ModelSettings(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
 
     private final ModelSetup setup;
     private final TaskRunner runner;
@@ -96,7 +97,12 @@ public final class ClusterModel implements Feature, AutoCloseable {
         }
         checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
         TrafficSource seen = TrafficSource.sharing(traffic, fleet);
-        topologies = new TopologyWatcher(fleet, group -> traffic.topicUse(group).orElse(TopicUse.NONE), share, clock);
+        topologies = new TopologyWatcher(
+                fleet,
+                group -> traffic.topicUse(group).orElse(TopicUse.NONE),
+                offsets.tracker()::groupIds,
+                share,
+                clock);
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
         ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, share, clock);
@@ -247,7 +253,8 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 deployments::allowed,
                 setup.summaries(),
                 clock);
-        return new ApplicationSources(catalog, versions, live, discovered(), settings.exportsDiscovered());
+        return new ApplicationSources(
+                catalog, versions, live, discovered(), settings.exportsDiscovered(), settings.norms());
     }
 
     private Applications newView() {

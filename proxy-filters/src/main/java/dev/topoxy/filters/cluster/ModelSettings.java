@@ -1,5 +1,6 @@
 package dev.topoxy.filters.cluster;
 
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
@@ -17,13 +18,15 @@ import java.util.function.BiConsumer;
  * @param fleet the way to the other proxies
  * @param discovery the way to the brokers, to find applications that use no proxy
  * @param exportsDiscovered whether this process answers for the partitions of those applications
+ * @param norms what the operator has declared normal
  */
 public record ModelSettings(
         Optional<DescriptionStore> descriptions,
         Optional<TelemetrySettings> telemetry,
         Optional<FleetTransport.Connector> fleet,
         Optional<Brokers.Connector> discovery,
-        boolean exportsDiscovered) {
+        boolean exportsDiscovered,
+        Norms norms) {
 
     /**
      * A running description store or plugin, and its use. Its owner closes it after the model.

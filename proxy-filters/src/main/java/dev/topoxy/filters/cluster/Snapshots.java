@@ -189,7 +189,8 @@ final class Snapshots {
                 .memberHistory(memberLog.of(name))
                 .topicUse(traffic.topicUse(name))
                 .errors(traffic.errors(name))
-                .discovered(discovered);
+                .discovered(discovered)
+                .norm(from.norms().of(name));
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 

@@ -2,7 +2,6 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.filters.support.Wildcard;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,15 +35,6 @@ public record TopologyChangeSettings(
     public static final TopologyChangeSettings OFF =
             new TopologyChangeSettings(TopologyChanges.REJECT, Map.of(), DEFAULT_TIMEOUT, Optional.empty());
 
-    /**
-     * Orders patterns by the length of their text without stars, the most specific one last. Their order in the file
-     * does not matter, because Helm sorts the keys of a map.
-     */
-    private static final Comparator<String> BY_SPECIFICITY = Comparator.comparingInt(
-                    (String pattern) -> pattern.replace("*", "").length())
-            .thenComparingInt(pattern -> -pattern.length())
-            .thenComparing(Comparator.naturalOrder());
-
     public TopologyChangeSettings {
         groups = Map.copyOf(groups);
     }
@@ -53,7 +43,7 @@ public record TopologyChangeSettings(
     public TopologyChanges of(String groupId) {
         return groups.entrySet().stream()
                 .filter(group -> Wildcard.matches(group.getKey(), groupId))
-                .max(Map.Entry.comparingByKey(BY_SPECIFICITY))
+                .max(Map.Entry.comparingByKey(Wildcard.BY_SPECIFICITY))
                 .map(Map.Entry::getValue)
                 .orElse(changes);
     }

@@ -7,6 +7,7 @@ import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.application.PartitionOffsets.Blockage;
 import dev.topoxy.filters.application.PartitionOffsets.OpenTransaction;
+import dev.topoxy.filters.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.application.Patience;
@@ -29,6 +30,9 @@ import java.util.stream.Collectors;
 /** Finds, from offsets, partitions whose records wait too long in a running application, and records that it has lost. */
 final class LagDiagnosis {
 
+    /** The subject of a problem with blocked partitions. */
+    static final String BLOCKED = "blocked";
+
     /** Overdue records that are always acceptable. */
     private static final int FEW = 20;
 
@@ -48,7 +52,7 @@ final class LagDiagnosis {
     static List<Problem> of(Application application) {
         LagDiagnosis diagnosis = new LagDiagnosis(application);
         diagnosis.findLosses();
-        if (application.hasLiveMembers()) {
+        if (application.hasLiveReaders()) {
             diagnosis.findSilentMembers();
             diagnosis.findOpenTransactions();
             diagnosis.findBlockedMembers();
@@ -213,7 +217,7 @@ final class LagDiagnosis {
         problems.add(locate(
                 Problem.of(
                         Kind.NO_PROGRESS,
-                        "blocked",
+                        BLOCKED,
                         "Blocked at offset " + longest.offset() + " of " + first.topic() + ", partition "
                                 + first.partition(),
                         (instances.isEmpty()
@@ -221,7 +225,10 @@ final class LagDiagnosis {
                                         : HumanReadable.names(instances) + " committed nothing")
                                 + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
                                 + (exact ? "" : "At least ") + waiting(records)
-                                + ". Take a thread dump: the application probably waits for another system.",
+                                + ". "
+                                + (application.hasLiveMembers()
+                                        ? "Take a thread dump: the application probably waits for another system."
+                                        : "Its consumers still fetch. If it commits at checkpoints, look why these fail."),
                         application.time().minus(longest.age())),
                 first,
                 longest.offset()));
@@ -235,7 +242,7 @@ final class LagDiagnosis {
                         each -> each.member().orElse(""))
                 .values()
                 .stream()
-                .filter(LagDiagnosis::isFallingBehind)
+                .filter(this::isFallingBehind)
                 .flatMap(List::stream)
                 .toList();
         behind.stream()
@@ -246,8 +253,13 @@ final class LagDiagnosis {
                 .ifPresent(this::addFallingBehind);
     }
 
-    private static boolean isFallingBehind(List<PartitionOffsets> partitions) {
+    private boolean isFallingBehind(List<PartitionOffsets> partitions) {
         Trend trend = Trend.sum(partitions).orElseThrow();
+        if (partitions.stream().noneMatch(each -> each.timeliness() == Timeliness.LATE)) {
+            return false;
+        } else if (application.norm().maxDelay().isPresent()) {
+            return Patience.BEHIND.isOverAfter(trend.behind()) && !trend.shrinks();
+        }
         long overdue = partitions.stream()
                 .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
                 .sum();
@@ -272,7 +284,12 @@ final class LagDiagnosis {
                         .map(age -> ", the oldest for " + HumanReadable.duration(age))
                         .orElse("") + ". "
                 + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
-                + " are processed" + scope + ". ";
+                + " are processed" + scope + ". "
+                + application
+                        .norm()
+                        .maxDelay()
+                        .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
+                        .orElse("");
         PartitionOffsets highest = behind.stream()
                 .max(Comparator.comparingLong(PartitionOffsets::leastLag))
                 .orElseThrow();

@@ -151,13 +151,18 @@ public record Problem(
             return this == RECORDS_LOST || this == THREAD_DIED;
         }
 
+        /** Returns whether such a problem can come and go while its cause stays. A stop is over for certain. */
+        boolean mayFlap() {
+            return !isEvent() && this != STOPPED && severity.compareTo(Severity.WARNING) <= 0;
+        }
+
         /** Returns whether the harm of such an event remains, even if the application goes on. */
         boolean leavesHarm() {
             return isEvent() && role == Role.INDEPENDENT;
         }
 
         /** Returns whether other applications get their records later because of such a problem. */
-        boolean delaysOthers() {
+        public boolean delaysOthers() {
             return (role != Role.INDEPENDENT && severity == Severity.CRITICAL && this != THREAD_DIED)
                     || this == RESTORE_STUCK;
         }
@@ -283,6 +288,11 @@ public record Problem(
                 .affects(affects.stream().filter(visible).toList())
                 .mentions(List.of())
                 .build();
+    }
+
+    /** Returns whether this problem only says that records wait for a running reader, so that a longer delay ends it. */
+    public boolean isDelay() {
+        return kind == Kind.FALLING_BEHIND || (kind == Kind.NO_PROGRESS && subject.equals(LagDiagnosis.BLOCKED));
     }
 
     boolean isSameAs(Problem other) {

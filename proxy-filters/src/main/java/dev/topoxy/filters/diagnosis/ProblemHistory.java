@@ -1,5 +1,6 @@
 package dev.topoxy.filters.diagnosis;
 
+import dev.topoxy.filters.application.Norm;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
@@ -9,22 +10,24 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The problems of one application over time. Ignores short peaks and short pauses. Immutable.
  *
- * @param pastEvents events that were reported in the last minutes, and are over
+ * @param past problems that were reported in the last minutes, and are over
+ * @param norm decides which problems are ignored
  * @param time time of the last diagnosis
  */
-record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time) {
+record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant time) {
 
-    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Instant.EPOCH);
+    static final ProblemHistory NONE = new ProblemHistory(List.of(), List.of(), Norm.NONE, Instant.EPOCH);
 
     ProblemHistory {
         entries = List.copyOf(entries);
-        pastEvents = List.copyOf(pastEvents);
+        past = List.copyOf(past);
     }
 
     /**
@@ -32,8 +35,9 @@ record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time)
      *
      * @param first time when the problem was first found
      * @param last time when the problem was last found
+     * @param hasReturned whether it had ended shortly before
      */
-    record Entry(Problem problem, Instant first, Instant last) {
+    record Entry(Problem problem, Instant first, Instant last, boolean hasReturned) {
 
         private boolean hasLasted() {
             return !last.isBefore(first.plus(problem.kind().reportAfter()));
@@ -44,11 +48,17 @@ record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time)
             Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
             // After the clock was set back, the problem has lasted as long as before.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
-            return new Entry(found.startingAt(since), start, now);
+            return new Entry(found.startingAt(since), start, now, hasReturned);
         }
 
         private Entry notBefore(Instant earliest) {
-            return problem.since().isBefore(earliest) ? new Entry(problem.startingAt(earliest), first, last) : this;
+            return problem.since().isBefore(earliest)
+                    ? new Entry(problem.startingAt(earliest), first, last, hasReturned)
+                    : this;
+        }
+
+        private boolean hasEnded(Instant now) {
+            return isGoneFor(hasReturned ? Patience.RELAPSE : Patience.RECOVERY, now);
         }
 
         private boolean isGoneFor(Patience patience, Instant now) {
@@ -61,45 +71,56 @@ record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time)
      *
      * @param earliest the earliest start of a problem that has not been reported yet
      */
-    ProblemHistory after(List<Problem> found, Instant earliest, Instant now) {
+    ProblemHistory after(List<Problem> found, Instant earliest, Norm norm, Instant now) {
         List<Entry> next = new ArrayList<>();
         for (Problem problem : found) {
             Optional<Entry> known = find(problem);
-            Entry entry = known.map(each -> each.again(problem, now)).orElse(new Entry(problem, now, now));
+            Entry entry = known.map(each -> each.again(problem, now))
+                    .orElseGet(() -> new Entry(problem, now, now, isRelapse(problem, now)));
             if (!isPastEvent(problem)) {
                 next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest));
             }
         }
-        List<Entry> past = new ArrayList<>(pastEvents);
+        List<Entry> ended = new ArrayList<>(past);
         for (Entry entry : entries) {
             boolean gone = found.stream().noneMatch(entry.problem::isSameAs);
-            if (gone && entry.hasLasted() && !entry.isGoneFor(Patience.RECOVERY, now)) {
+            if (gone && entry.hasLasted() && !entry.hasEnded(now)) {
                 next.add(entry);
-            } else if (gone && entry.problem.kind().isEvent()) {
-                past.add(entry);
+            } else if (gone && entry.hasLasted()) {
+                ended.removeIf(earlier -> earlier.problem.isSameAs(entry.problem));
+                ended.add(entry);
             }
         }
-        past.removeIf(event -> event.isGoneFor(Patience.LOSS_SHOWN, now));
-        return new ProblemHistory(next, past, now);
+        ended.removeIf(
+                each -> each.isGoneFor(each.problem.kind().isEvent() ? Patience.LOSS_SHOWN : Patience.RELAPSE, now));
+        return new ProblemHistory(next, ended, norm, now);
     }
 
     /** A rule may find an event again, for example when the application falls behind after a loss. */
     private boolean isPastEvent(Problem problem) {
-        return pastEvents.stream()
-                .anyMatch(past ->
-                        past.problem.isSameAs(problem) && !problem.since().isAfter(past.last));
+        return problem.kind().isEvent()
+                && past.stream()
+                        .anyMatch(event -> event.problem.isSameAs(problem)
+                                && !problem.since().isAfter(event.last));
+    }
+
+    private boolean isRelapse(Problem problem, Instant now) {
+        return problem.kind().mayFlap()
+                && past.stream()
+                        .anyMatch(earlier ->
+                                earlier.problem.isSameAs(problem) && !earlier.isGoneFor(Patience.RELAPSE, now));
     }
 
     boolean isEmpty() {
-        return entries.isEmpty() && pastEvents.isEmpty();
+        return entries.isEmpty() && past.isEmpty();
     }
 
     /** Returns the kinds of the reported problems, and of recent harm, which may be over between two scrapes. */
     List<Kind> exported() {
         List<Kind> kinds = reported().stream().map(Problem::kind).collect(Collectors.toCollection(ArrayList::new));
-        for (Entry event : pastEvents) {
+        for (Entry event : past) {
             Kind kind = event.problem.kind();
-            if (kind.leavesHarm() && !kinds.contains(kind)) {
+            if (kind.leavesHarm() && !isIgnored(event) && !kinds.contains(kind)) {
                 kinds.add(kind);
                 Collections.sort(kinds);
             }
@@ -131,7 +152,27 @@ record ProblemHistory(List<Entry> entries, List<Entry> pastEvents, Instant time)
 
     /** Returns the problems to report, the leading one first. One that is no longer found yields to a present cause. */
     List<Problem> reported() {
-        List<Entry> shown = entries.stream().filter(Entry::hasLasted).toList();
+        return ranked(entry -> !isIgnored(entry));
+    }
+
+    /** Returns the problems that would be reported if the operator had not declared them normal. */
+    List<Problem> ignored() {
+        return ranked(this::isIgnored);
+    }
+
+    private boolean isIgnored(Entry entry) {
+        Problem problem = entry.problem;
+        Duration lasted = Duration.between(problem.since(), entry.last);
+        return norm.ignores(problem.kind())
+                || (problem.kind() == Kind.STOPPED
+                        && norm.maxStopped()
+                                .filter(max -> lasted.compareTo(max) <= 0)
+                                .isPresent());
+    }
+
+    private List<Problem> ranked(Predicate<Entry> condition) {
+        List<Entry> shown =
+                entries.stream().filter(Entry::hasLasted).filter(condition).toList();
         boolean hasCause = shown.stream()
                 .anyMatch(entry -> isPresent(entry) && entry.problem.kind().isCause());
         return shown.stream()

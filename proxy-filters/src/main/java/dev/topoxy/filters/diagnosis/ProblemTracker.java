@@ -47,7 +47,7 @@ public final class ProblemTracker {
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
         // While facts are missing, nothing shows that a problem has ended.
-        Stream<Problem> kept = before.reported().stream()
+        Stream<Problem> kept = Stream.concat(before.reported().stream(), before.ignored().stream())
                 .filter(problem -> !application.observed().isComplete()
                         && found.stream().noneMatch(other -> other.kind() == problem.kind()));
         ProblemHistory after = before.after(
@@ -64,6 +64,7 @@ public final class ProblemTracker {
                                 : problem)
                         .toList(),
                 earliestStart(application),
+                application.norm(),
                 application.time());
         if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
             lastVerdicts.tryPut(name, application.time());
@@ -91,6 +92,11 @@ public final class ProblemTracker {
     /** Returns the problems of an application, the leading one first. */
     public List<Problem> reported(String application) {
         return history(application).reported();
+    }
+
+    /** Returns the problems of an application that its operator has declared normal. They cause no events. */
+    public List<Problem> ignored(String application) {
+        return history(application).ignored();
     }
 
     public List<Kind> exported(String application) {

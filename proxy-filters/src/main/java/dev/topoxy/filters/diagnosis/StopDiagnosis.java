@@ -67,7 +67,7 @@ final class StopDiagnosis {
 
     private static boolean mayRun(Application application) {
         return !application.observed().isComplete()
-                || application.hasLiveMembers()
+                || application.hasLiveReaders()
                 || application.offsets().runsElsewhere()
                 || application.consumedPerSecond().orElse(0) > 0;
     }
@@ -78,11 +78,35 @@ final class StopDiagnosis {
     }
 
     private boolean isLongAgo(Instant signOfLife) {
-        // A group without members, such as that of a Flink job, only shows itself when it commits.
-        Duration pause =
-                membership.equals(Membership.NONE) ? offsets.commitInterval().multipliedBy(2) : Duration.ZERO;
+        // A group without members whose fetches are not seen only shows itself when it commits.
+        boolean onlyCommits = membership.equals(Membership.NONE)
+                && offsets.lastFetchWithoutMember().isEmpty();
+        Duration pause = onlyCommits ? offsets.commitInterval().multipliedBy(2) : Duration.ZERO;
         return Patience.RESTART.isOverAfter(
                 application.observed().since(signOfLife).minus(pause));
+    }
+
+    /** Returns the pause of a job that has finished its run, and is not late for the next one. */
+    static Optional<Duration> regularPause(Application application) {
+        StopDiagnosis diagnosis = new StopDiagnosis(application);
+        return diagnosis.lastSignOfLife().filter(any -> !mayRun(application)).flatMap(diagnosis::regularPause);
+    }
+
+    private Optional<Duration> regularPause(Instant since) {
+
+        return offsets.usualPause()
+                .filter(any -> application.norm().maxStopped().isEmpty() && !wasKilled())
+                .filter(pause -> !isLongAgo(since.plus(pause).plus(pause.dividedBy(4))));
+    }
+
+    private boolean wasKilled() {
+        return lastRun()
+                .filter(run -> run.leavesOnClose() && run.left().isEmpty())
+                .isPresent();
+    }
+
+    private Optional<Run> lastRun() {
+        return application.memberHistory().runs().stream().max(Comparator.comparing(Run::end));
     }
 
     private Optional<Problem> find(Instant since) {
@@ -98,16 +122,28 @@ final class StopDiagnosis {
                             + " the application probably waits for another system.",
                     since));
         }
-        String advice = hasLeft()
-                ? "The instances have left the group. Start them again. If nobody stopped them, their log has an"
-                        + " exception."
-                : "No instance sends heartbeats. Check whether they were stopped, have crashed or cannot reach the"
-                        + " brokers.";
+        if (regularPause(since).isPresent()) {
+            return Optional.empty();
+        }
         // A proxy that has started later does not know when it stopped.
         String title = lastSignOfLife().isEmpty()
                 ? "Stopped"
                 : "Stopped " + HumanReadable.duration(Duration.between(since, application.time())) + " ago";
-        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + " " + advice, since));
+        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + " " + advice(), since));
+    }
+
+    private String advice() {
+        if (offsets.usualPause().isPresent() && !wasKilled()) {
+            return "It usually returns after "
+                    + HumanReadable.duration(offsets.usualPause().get()) + ". Check what starts it.";
+        } else if (hasLeft()) {
+            return "The instances have left the group. Start them again. If nobody stopped them, their log has an"
+                    + " exception.";
+        }
+        return (offsets.lastFetchWithoutMember().isPresent()
+                        ? "Its consumers no longer fetch."
+                        : "No instance sends heartbeats.")
+                + " Check whether they were stopped, have crashed or cannot reach the brokers.";
     }
 
     private Optional<Instant> lastSignOfLife() {
@@ -124,6 +160,7 @@ final class StopDiagnosis {
                         departed,
                         application.memberHistory().runs().stream().map(Run::end),
                         offsets.lastCommit().stream(),
+                        offsets.lastFetchWithoutMember().stream(),
                         offsets.lastProgress().stream())
                 .flatMap(times -> times)
                 .max(Comparator.naturalOrder());
@@ -145,11 +182,7 @@ final class StopDiagnosis {
                         && process.state() != State.FAILED
                         && Patience.HEARTBEAT.hasPassed(left, process.reportedAt())
                         && !Patience.RESTART.hasPassed(process.reportedAt(), application.time()));
-        return reports
-                || application.memberHistory().runs().stream()
-                        .max(Comparator.comparing(Run::end))
-                        .flatMap(Run::left)
-                        .equals(Optional.of(Trigger.POLL_TIMEOUT));
+        return reports || lastRun().flatMap(Run::left).equals(Optional.of(Trigger.POLL_TIMEOUT));
     }
 
     /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */

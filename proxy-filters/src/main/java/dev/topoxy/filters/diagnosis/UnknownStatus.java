@@ -22,6 +22,8 @@ public final class UnknownStatus {
                 .whyIncomplete()
                 .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
                         .filter(any -> Diagnosis.followsPause(application)))
+                .or(() -> StopDiagnosis.regularPause(application)
+                        .map(pause -> "It is a job that usually returns after " + HumanReadable.duration(pause) + "."))
                 .or(() -> noMember(application))
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)
@@ -33,7 +35,7 @@ public final class UnknownStatus {
     }
 
     private static Optional<String> noMember(Application application) {
-        if (application.hasLiveMembers()) {
+        if (application.hasLiveReaders()) {
             return Optional.empty();
         }
         return Optional.of(

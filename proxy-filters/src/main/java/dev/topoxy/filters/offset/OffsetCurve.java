@@ -8,17 +8,21 @@ import java.util.OptionalDouble;
  */
 public final class OffsetCurve {
 
-    private static final int POINTS = 8;
-
     /** Rates over a shorter time say more about the moments of measurement than about the flow. */
     private static final long MIN_SPAN_MS = 4_000;
 
-    private final long[] times = new long[POINTS];
-    private final long[] offsets = new long[POINTS];
+    private final long[] times;
+    private final long[] offsets;
     private int size;
 
+    /** Creates a curve that keeps this many points, at least three. */
+    public OffsetCurve(int points) {
+        times = new long[points];
+        offsets = new long[points];
+    }
+
     public OffsetCurve copy() {
-        OffsetCurve copy = new OffsetCurve();
+        OffsetCurve copy = new OffsetCurve(times.length);
         System.arraycopy(times, 0, copy.times, 0, size);
         System.arraycopy(offsets, 0, copy.offsets, 0, size);
         copy.size = size;
@@ -33,7 +37,7 @@ public final class OffsetCurve {
         while (size > 0 && (offsets[size - 1] > offset || times[size - 1] == time)) {
             size--;
         }
-        if (size == POINTS) {
+        if (size == times.length) {
             remove(flattest(time));
         }
         times[size] = time;

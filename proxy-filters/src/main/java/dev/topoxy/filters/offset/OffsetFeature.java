@@ -64,8 +64,8 @@ public final class OffsetFeature implements Feature, AutoCloseable {
     @Override
     public List<Observer> observers(ClientConnection client) {
         Attribution.Link link = traffic.attribution().of(client);
-        List<Observer> observers = new ArrayList<>(
-                new OffsetObservers(tracker, pending, queries::sawClient, traffic.names(), client, link).all());
+        List<Observer> observers =
+                new ArrayList<>(new OffsetObservers(tracker, pending, queries::sawClient, traffic, client, link).all());
         observers.add(new FetchObserver(tracker, traffic.names(), early, client, link));
         observers.add(new ProduceObserver(tracker, traffic.names(), link));
         return observers;

@@ -7,7 +7,7 @@ import dev.topoxy.filters.offset.PendingCommits.Committer;
 import dev.topoxy.filters.offset.PendingCommits.Producer;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.ClientRole;
-import dev.topoxy.filters.traffic.TopicNames;
+import dev.topoxy.filters.traffic.Traffic;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -47,7 +49,7 @@ final class OffsetObservers {
     private final OffsetTracker tracker;
     private final PendingCommits pending;
     private final Consumer<SecurityProtocol> protocols;
-    private final TopicNames names;
+    private final Traffic traffic;
     private final ClientConnection connection;
     private final Attribution.Link link;
 
@@ -83,13 +85,13 @@ final class OffsetObservers {
             OffsetTracker tracker,
             PendingCommits pending,
             Consumer<SecurityProtocol> protocols,
-            TopicNames names,
+            Traffic traffic,
             ClientConnection connection,
             Attribution.Link link) {
         this.tracker = tracker;
         this.pending = pending;
         this.protocols = protocols;
-        this.names = names;
+        this.traffic = traffic;
         this.connection = connection;
         this.link = link;
     }
@@ -107,7 +109,7 @@ final class OffsetObservers {
 
     /** Returns the name of a topic, or an empty one, which no partition has. */
     private String name(String name, Uuid id) {
-        return name.isEmpty() ? names.nameOf(id).orElse("") : name;
+        return name.isEmpty() ? traffic.names().nameOf(id).orElse("") : name;
     }
 
     private void commit(OffsetCommitRequestData request, OffsetCommitResponseData response) {
@@ -124,7 +126,17 @@ final class OffsetObservers {
                     .forEach(each -> offsets.add(CommittedOffset.of(
                             name, each.partitionIndex(), each.committedOffset(), each.committedMetadata())));
         }
-        tracker.committed(request.groupId(), request.memberId(), only(accepted, offsets));
+        List<CommittedOffset> committed = only(accepted, offsets);
+        tracker.committed(request.groupId(), request.memberId(), committed);
+        if (request.memberId().isEmpty() && !committed.isEmpty() && tracker.isWithoutMembers(request.groupId())) {
+            traffic.committedWithoutMember(
+                    request.groupId(),
+                    connection.client(),
+                    committed.stream()
+                            .map(CommittedOffset::topic)
+                            .filter(Topic::isValid)
+                            .collect(Collectors.toSet()));
+        }
     }
 
     private void commitInTransaction(TxnOffsetCommitRequestData request, TxnOffsetCommitResponseData response) {

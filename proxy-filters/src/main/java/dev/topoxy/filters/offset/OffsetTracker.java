@@ -87,6 +87,11 @@ public final class OffsetTracker {
         return read(groupId, TrackedOffsets::hasCommittedHere).orElse(false);
     }
 
+    /** Returns whether a group has offsets, but has never been seen with members. */
+    boolean isWithoutMembers(String groupId) {
+        return read(groupId, group -> !group.hasHadMembers()).orElse(false);
+    }
+
     /** Returns why the brokers cannot be asked, and how to change that. */
     private Optional<String> whyNoQueries() {
         return whyNoQueries.get();

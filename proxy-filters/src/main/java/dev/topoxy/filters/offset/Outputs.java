@@ -20,7 +20,7 @@ final class Outputs {
     private int room;
 
     private static final class Written {
-        private final OffsetCurve growth = new OffsetCurve();
+        private final OffsetCurve growth = new OffsetCurve(8);
         private long offset;
         private long time;
     }

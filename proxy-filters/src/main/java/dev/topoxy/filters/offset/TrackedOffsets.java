@@ -118,6 +118,10 @@ final class TrackedOffsets {
         return hasCommittedHere;
     }
 
+    boolean hasHadMembers() {
+        return hadMembers;
+    }
+
     /** Records that the group had members before this proxy started. */
     void expectMembers() {
         hadMembers = true;

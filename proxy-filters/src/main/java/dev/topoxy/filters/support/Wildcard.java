@@ -1,7 +1,17 @@
 package dev.topoxy.filters.support;
 
+import java.util.Comparator;
 /** Matches names against patterns in which {@code *} stands for any text. */
 public final class Wildcard {
+
+    /**
+     * Orders patterns by the length of their text without stars, the most specific one last. Their order in the file
+     * does not matter, because Helm sorts the keys of a map.
+     */
+    public static final Comparator<String> BY_SPECIFICITY = Comparator.comparingInt(
+                    (String pattern) -> pattern.replace("*", "").length())
+            .thenComparingInt(pattern -> -pattern.length())
+            .thenComparing(Comparator.naturalOrder());
 
     private Wildcard() {}
 

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the application that a client belongs to. Only a member that a coordinator has accepted is evidence. A client
- * belongs to the group of such a member if it has the member's user, and the client id of the same process. Unless that
+ * Finds the application that a client belongs to. Only a member that a coordinator has accepted is evidence, or a
+ * consumer without a member whose commit it has accepted. A client belongs to the group of such a member if it has the member's user, and the client id of the same process. Unless that
  * id is random, it must also have the member's address. If that fits several groups, it belongs to none.
  *
  * <p>Members are remembered after they have gone, because the errors that matter most end a membership. Thread-safe; no

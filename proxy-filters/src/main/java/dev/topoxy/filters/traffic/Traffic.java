@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -35,6 +37,9 @@ public final class Traffic implements Feature {
 
     private static final Duration RECENTLY = Duration.ofMinutes(1);
     private static final int MAX_TOPIC_LENGTH = 249;
+
+    /** The default client id of Kafka's tools. */
+    private static final Pattern ADMIN_CLIENT = Pattern.compile("adminclient-\\d+");
 
     private final TopicNames names;
     private final Attribution attribution;
@@ -125,6 +130,27 @@ public final class Traffic implements Feature {
             store.adopt(name, member, names, now);
         }
         group.assignmentChanged(event, member, names, now);
+    }
+
+    /**
+     * Learns from a commit without a member, which is how a consumer that assigns its partitions itself names its group.
+     * Call it only for groups that have had no members, because tools commit in the same way.
+     */
+    public void committedWithoutMember(String groupId, Client client, Collection<String> topics) {
+        ClientName name = ClientName.of(client.id());
+        if (name.isStreams() || ADMIN_CLIENT.matcher(client.id()).matches()) {
+            return;
+        }
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        Failure.Source reader = name.source(client);
+        GroupTraffic group = store.group(groupId);
+        topics.forEach(topic -> group.used(topic, TopicUse.Kind.SUBSCRIBED, now.toEpochMilli()));
+        group.active(name.role(), now.toEpochMilli());
+        if (group.alive(reader, client, Optional.empty(), now)
+                .filter(time -> period(time) == period(now))
+                .isEmpty()) {
+            attribution.accepted(groupId, name, reader);
+        }
     }
 
     private static long period(Instant time) {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -53,6 +54,7 @@ public final class TopologyWatcher {
     private final Fleet fleet;
     private final GroupRegistry registry;
     private final Function<String, TopicUse> traffic;
+    private final Supplier<List<String>> withOffsets;
     private final InstantSource clock;
     private final BoundedMap<String, Run> runs;
     private final Shared<SeenTopology> elsewhere;
@@ -62,15 +64,28 @@ public final class TopologyWatcher {
      * Creates a watcher, and shares what it sees with the fleet.
      *
      * @param traffic returns the topics that the clients of a group use at this proxy
+     * @param withOffsets returns the groups with offsets at this proxy, which need not have members
      */
-    public TopologyWatcher(Fleet fleet, Function<String, TopicUse> traffic, HeapShare share, InstantSource clock) {
+    public TopologyWatcher(
+            Fleet fleet,
+            Function<String, TopicUse> traffic,
+            Supplier<List<String>> withOffsets,
+            HeapShare share,
+            InstantSource clock) {
         this.fleet = fleet;
         this.registry = fleet.groups();
         this.traffic = traffic;
+        this.withOffsets = withOffsets;
         this.clock = clock;
         this.runs = new BoundedMap<>(share);
-        this.elsewhere =
-                fleet.share("topology", SeenTopology.class, new Shared.Source<>(registry::groupIds, this::here));
+        this.elsewhere = fleet.share(
+                "topology", SeenTopology.class, new Shared.Source<>(() -> List.copyOf(idsHere()), this::here));
+    }
+
+    private Set<String> idsHere() {
+        Set<String> ids = new HashSet<>(registry.groupIds());
+        withOffsets.get().stream().filter(id -> !topicsRead(id).isEmpty()).forEach(ids::add);
+        return ids;
     }
 
     /** Adds the applications that are only known from the brokers, or replaces them. */
@@ -108,7 +123,7 @@ public final class TopologyWatcher {
 
     /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
     Set<String> groupIds() {
-        Set<String> ids = new HashSet<>(registry.groupIds());
+        Set<String> ids = idsHere();
         ids.addAll(fleet.groupIds());
         registry.streams().view().forEach(view -> ids.add(view.groupId()));
         ids.addAll(discovered.ids());
@@ -204,7 +219,16 @@ public final class TopologyWatcher {
         return streamsGroup(groupId)
                 .map(this::ofStreams)
                 .or(() -> registry.layout(groupId).map(layout -> ofClassic(groupId, layout)))
-                .or(() -> registry.membership(groupId).map(members -> ofConsumers(groupId, members)));
+                .or(() -> registry.membership(groupId).map(members -> ofConsumers(groupId, members)))
+                .or(() -> withoutMembers(groupId));
+    }
+
+    /** Returns the input of consumers that assign their partitions themselves. */
+    private Optional<SeenTopology> withoutMembers(String groupId) {
+        List<String> inputs = List.copyOf(traffic.apply(groupId).topics(Kind.SUBSCRIBED));
+        return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
+                .filter(any -> !inputs.isEmpty())
+                .map(topics -> new SeenTopology(Optional.empty(), Instant.EPOCH, "", List.of(), topics));
     }
 
     private SeenTopology ofStreams(GroupView group) {

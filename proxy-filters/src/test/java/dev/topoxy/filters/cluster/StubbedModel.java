@@ -3,6 +3,7 @@ package dev.topoxy.filters.cluster;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.ClusterOffsets;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.deploy.Deployment;
@@ -24,6 +25,7 @@ import dev.topoxy.filters.version.TopologySummaryCache;
 import dev.topoxy.filters.version.TopologyVersions;
 import dev.topoxy.filters.version.TopologyWatcher;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,6 +45,7 @@ public final class StubbedModel {
     private Optional<TopologyHistory> history = Optional.empty();
     private int maxDescriptionBytes;
     private boolean exportsDiscovered;
+    private Norms norms = Norms.NONE;
     private Function<String, Optional<Deployment>> deployments = name -> Optional.empty();
     private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
     private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
@@ -74,6 +77,11 @@ public final class StubbedModel {
 
     public StubbedModel discovered(DiscoveredGroups value) {
         discovered = value;
+        return this;
+    }
+
+    public StubbedModel norms(Norms value) {
+        norms = value;
         return this;
     }
 
@@ -115,7 +123,7 @@ public final class StubbedModel {
     private ApplicationSources sources() {
         // Stores have the time of the system.
         InstantSource storeTime = history.isPresent() ? InstantSource.system() : clock;
-        var watcher = new TopologyWatcher(fleet, group -> TopicUse.NONE, groupsShare, storeTime);
+        var watcher = new TopologyWatcher(fleet, group -> TopicUse.NONE, List::of, groupsShare, storeTime);
         watcher.include(discovered);
         var versions = new TopologyVersions(
                 watcher,
@@ -127,7 +135,7 @@ public final class StubbedModel {
                 storeTime);
         var catalog = new GroupCatalog(
                 "main", registry, history, versions, deployments, allowedChanges, summaries, storeTime);
-        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered);
+        return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, norms);
     }
 
     public Running start() {
@@ -137,11 +145,12 @@ public final class StubbedModel {
     /** The model after it has been put together. */
     public static final class Running {
 
-        private final Snapshots snapshots;
+        private final StubbedModel parts;
+private final Snapshots snapshots;
         private final Diagnostician diagnostician;
         private final Applications applications;
 
-        private Running(StubbedModel parts) {
+        private Running(StubbedModel parts) { this.parts = parts;
             snapshots = new Snapshots(
                     parts.sources(), parts.fleet, parts.traffic, parts.offsets, parts.groupsShare, parts.clock);
             var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));
@@ -153,6 +162,11 @@ public final class StubbedModel {
 
         public Applications applications() {
             return applications;
+        }
+
+        /** Applies other norms, as a changed configuration does. */
+        public void declare(Norms norms) {
+            snapshots.use(parts.norms(norms).sources());
         }
 
         public void diagnose() {

@@ -6,6 +6,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Norm;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.cluster.StubbedModel;
@@ -455,20 +456,20 @@ class DiagnosisTest {
         List<Problem> found = Diagnosis.of(shop(), true);
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 120; seconds += 10) {
-            history = history.after(found, Instant.EPOCH, NOW.plusSeconds(seconds));
+            history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, Instant.EPOCH, NOW.plusSeconds(120));
+        history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(120));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), Instant.EPOCH, NOW.plusSeconds(125));
+        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(125));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), Instant.EPOCH, NOW.plusSeconds(130));
+        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(130));
         assertThat(history.entries()).isEmpty();
 
         ProblemHistory peak = ProblemHistory.NONE
-                .after(found, Instant.EPOCH, NOW)
-                .after(List.of(), Instant.EPOCH, NOW.plusSeconds(10));
+                .after(found, Instant.EPOCH, Norm.NONE, NOW)
+                .after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(10));
         assertThat(peak.entries()).isEmpty();
     }
 

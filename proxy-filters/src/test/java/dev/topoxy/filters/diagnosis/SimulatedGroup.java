@@ -6,6 +6,7 @@ import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.MemberLog;
+import dev.topoxy.filters.application.Norm;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.ObservedPeriod;
@@ -90,8 +91,9 @@ public final class SimulatedGroup {
         return new GroupOffsets(
                 known.partitions(),
                 known.outputs(),
-                known.lastCommit(),
+                known.lastCommit(), known.lastFetchWithoutMember(),
                 known.commitInterval(),
+                known.usualPause(),
                 lastStall,
                 known.lastReset(),
                 known.runsElsewhere(),
@@ -196,7 +198,8 @@ public final class SimulatedGroup {
                         Optional.empty(),
                         Optional.empty(),
                         List.of()),
-                Optional.empty());
+                Optional.empty(),
+                Norm.NONE);
     }
 
     /** Returns the problems with members, the leading one first. */

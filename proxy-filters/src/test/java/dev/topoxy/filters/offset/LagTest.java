@@ -132,13 +132,12 @@ class LagTest {
     }
 
     @Test
-    void without_queries_the_lag_of_a_consumer_that_assigns_its_partitions_is_unknown() {
+    void without_queries_the_fetches_of_a_consumer_that_assigns_its_partitions_show_its_lag() {
         world.whyUnavailable = NO_LOGIN;
         world.input(10);
         world.assign(FIRST);
         world.run(120);
-        assertThat(world.shop().lag()).isEmpty();
-        assertThat(offsets().whyUnknown()).isEqualTo(NO_LOGIN);
+        world.run(300, this::assertLagOfTools);
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -80,6 +81,9 @@ final class SimulatedConsumer {
     /** Seconds between commits, or 0 for none. */
     int commitInterval = 30;
 
+    /** Seconds for which it lets each record wait, as the consumer of a retry topic does. */
+    int delay;
+
     /** It sends only heartbeats, as while a processor hangs or tasks restore. */
     boolean blocked;
 
@@ -106,6 +110,9 @@ final class SimulatedConsumer {
     private final Map<TopicPartition, Long> sessionOffsets = new HashMap<>();
 
     private final Map<TopicPartition, Long> sessionEnds = new HashMap<>();
+    /** The ends of the partitions in each second. */
+    private final Map<TopicPartition, List<Long>> ends = new HashMap<>();
+
     private int epoch;
     private int lastCommit = -1;
     private Simulation.Proxy proxy;
@@ -188,6 +195,8 @@ final class SimulatedConsumer {
 
     void run(int second) {
         lastCommit = lastCommit < 0 ? second : lastCommit;
+        partitions.forEach(each -> ends.computeIfAbsent(each, first -> new ArrayList<>())
+                .add(world.log(each).end()));
         if (!blocked || fetchesInBackground) {
             fetch();
         }
@@ -244,7 +253,9 @@ final class SimulatedConsumer {
 
     private void process(TopicPartition partition) {
         long offset = processed.getOrDefault(partition, 0L);
-        for (int left = speed; left > 0 && offset < fetched.getOrDefault(partition, 0L); offset++) {
+        List<Long> earlier = ends.getOrDefault(partition, List.of());
+        long due = earlier.size() > delay ? earlier.get(earlier.size() - 1 - delay) : 0;
+        for (int left = speed; left > 0 && offset < Math.min(due, fetched.getOrDefault(partition, 0L)); offset++) {
             if (world.log(partition).isDelivered(offset)) {
                 left--;
                 uncommitted.put(partition, offset + 1);

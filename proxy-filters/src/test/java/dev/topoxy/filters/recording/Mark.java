@@ -9,6 +9,7 @@ import java.util.List;
 @JsonSubTypes({
     @JsonSubTypes.Type(Mark.Fault.class),
     @JsonSubTypes.Type(Mark.Recovered.class),
+    @JsonSubTypes.Type(Mark.FirstCycle.class),
     @JsonSubTypes.Type(Mark.Quiet.class),
     @JsonSubTypes.Type(Mark.Healthy.class),
     @JsonSubTypes.Type(Mark.Never.class),
@@ -50,6 +51,9 @@ public sealed interface Mark {
 
     /** The application commits new records again. Its problems must end within two minutes. */
     record Recovered(long at) implements Mark {}
+
+    /** A period in which a healthy application cannot be told from a faulty one. It begins again when a proxy restarts. */
+    record FirstCycle(long at, long until) implements Mark {}
 
     /** A period without an alarm. */
     record Quiet(long at, long until) implements Mark {}

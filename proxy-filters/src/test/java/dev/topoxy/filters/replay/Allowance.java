@@ -2,6 +2,7 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Mark.Fault;
 import dev.topoxy.filters.replay.Plan.Disturbance;
 import dev.topoxy.filters.replay.ReplayedProxy.SeenError;
@@ -139,6 +140,18 @@ final class Allowance {
     boolean isCalming(Shown shown) {
         return (plan.isFleet() && shown.at() < SETTLING)
                 || disturbances(shown).anyMatch(each -> shown.at() < each.until() + CALMING);
+    }
+
+    /**
+     * Returns whether a healthy application cannot be told from a faulty one yet. A proxy that restarts in the middle of a
+     * cycle has to see the next one.
+     */
+    boolean isLearning(Shown shown) {
+        return tape.recording().marks(Mark.FirstCycle.class).stream()
+                .anyMatch(cycle -> shown.at() < cycle.until() + summaryDelay()
+                        || disturbances(shown)
+                                .filter(each -> each.type() != Disturbance.Type.PAUSE)
+                                .anyMatch(each -> shown.at() < each.until() + 2 * (cycle.until() - cycle.at())));
     }
 
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */

@@ -127,7 +127,7 @@ final class Oracle {
         List<Trouble> present =
                 troubles.stream().filter(trouble -> covers(trouble, shown)).toList();
         for (Problem alarm : shown.alarms()) {
-            if (allowance.excusesStop(alarm, shown)) {
+            if (allowance.excusesStop(alarm, shown) || allowance.isLearning(shown)) {
                 continue;
             }
             if (present.isEmpty()) {
@@ -249,7 +249,8 @@ final class Oracle {
                 && mustAnswer(shown)
                 && !mayStillEnd
                 && !allowance.isCalming(shown)
-                && !allowance.excusesUnknown(shown)) {
+                && !allowance.excusesUnknown(shown)
+                && !allowance.isLearning(shown)) {
             report(shown, Violation.Type.NOT_HEALTHY, "healthy");
         }
     }
@@ -259,7 +260,7 @@ final class Oracle {
         boolean isRight = value.isPresent()
                 ? figure.min() <= value.getAsDouble() && value.getAsDouble() <= figure.max()
                 : allowance.lacksRights() || !mustAnswer(shown);
-        if (!isRight && !allowance.isCalming(shown)) {
+        if (!isRight && !allowance.isCalming(shown) && !allowance.isLearning(shown)) {
             report(
                     shown,
                     Violation.Type.WRONG_FIGURE,

@@ -37,8 +37,8 @@ public final class Offsets {
         return new GroupOffsets(
                 List.of(partitions),
                 List.of(),
-                lastCommit,
-                Duration.ofSeconds(30),
+                lastCommit, Optional.empty(), Duration.ofSeconds(30),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 false,
@@ -87,8 +87,9 @@ public final class Offsets {
         return new GroupOffsets(
                 List.of(),
                 List.of(),
-                Optional.empty(),
+                Optional.empty(), Optional.empty(),
                 Duration.ZERO,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 false,

@@ -2,6 +2,7 @@ package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.cluster.ClusterModel;
 import dev.topoxy.filters.cluster.ModelSettings;
 import dev.topoxy.filters.cluster.ModelSetup;
@@ -34,6 +35,8 @@ public final class TestModel {
     private Optional<TelemetrySettings> telemetry = Optional.of(TelemetrySettings.DEFAULT);
     private Optional<FleetTransport.Connector> fleet = Optional.empty();
     private Optional<Brokers.Connector> discovery = Optional.empty();
+
+    private Norms norms = Norms.NONE;
 
     private TestModel(TaskRunner runner) {
         this.runner = runner;
@@ -86,8 +89,13 @@ public final class TestModel {
         return this;
     }
 
+    public TestModel norms(Norms value) {
+        norms = value;
+        return this;
+    }
+
     public ModelSettings settings() {
-        return new ModelSettings(descriptions, telemetry, fleet, discovery, false);
+        return new ModelSettings(descriptions, telemetry, fleet, discovery, false, norms);
     }
 
     public ClusterModel start() {

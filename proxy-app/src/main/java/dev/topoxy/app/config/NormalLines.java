@@ -1,0 +1,91 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.risk.Risk;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+/** Writes the lines of the configuration file that declare an alarm normal. */
+public final class NormalLines {
+
+    /** Limits that leave room for jobs that run every hour, day or week. */
+    private static final List<String> LIMITS = List.of("15m", "90m", "25h", "8d");
+
+    /** The other kinds of problems are failures, which nobody intends. */
+    private static final Set<Problem.Kind> MAY_BE_INTENDED = EnumSet.of(
+            Problem.Kind.OPEN_TRANSACTION,
+            Problem.Kind.STOPPED,
+            Problem.Kind.THROTTLED,
+            Problem.Kind.HOT_PARTITION,
+            Problem.Kind.NO_PROGRESS,
+            Problem.Kind.FALLING_BEHIND,
+            Problem.Kind.RECORDS_LOST,
+            Problem.Kind.STATE_LOST,
+            Problem.Kind.RECORDS_DROPPED,
+            Problem.Kind.UNEVEN_TASKS);
+
+    private NormalLines() {}
+
+    /** Returns the lines for a problem, or empty if it cannot be intended, or if no pattern matches only its application. */
+    public static Optional<String> of(String cluster, Application application, Problem problem) {
+        Problem.Kind kind = problem.kind();
+        Duration lasted = Duration.between(problem.since(), application.time());
+        Duration waited =
+                Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
+        Optional<String> limit = Optional.empty();
+        if (kind == Problem.Kind.STOPPED) {
+            limit = limit(NormalSection.MAX_STOPPED, lasted);
+        } else if (problem.isDelay()) {
+            limit = limit(NormalSection.MAX_DELAY, waited);
+        }
+        return MAY_BE_INTENDED.contains(kind)
+                ? entry(cluster, application.name(), limit.orElseGet(() -> ignore(kind)))
+                : Optional.empty();
+    }
+
+    /** Returns the lines for a risk, or empty if no pattern matches only its application. */
+    public static Optional<String> of(String cluster, Application application, Risk risk) {
+        return entry(cluster, application.name(), ignore(risk.kind()));
+    }
+
+    private static Optional<String> limit(ConfigKey<Duration> key, Duration exceeded) {
+        return LIMITS.stream()
+                .filter(limit -> Long.parseLong(Quantities.millis(limit)) > exceeded.toMillis())
+                .findFirst()
+                .map(limit -> key.name() + ": " + limit);
+    }
+
+    private static String ignore(Enum<?> kind) {
+        return NormalSection.IGNORE.name() + ": [" + NormalSection.word(kind) + "]";
+    }
+
+    private static Optional<String> entry(String cluster, String application, String setting) {
+        // Patterns have no escape for a star, and values lose the white space around them.
+        if (application.isEmpty() || application.contains("*") || !application.equals(application.strip())) {
+            return Optional.empty();
+        }
+        return Optional.of(NormalSection.NAME + ":\n"
+                + "  - " + NormalSection.APPLICATIONS.name() + ": [" + quoted(application) + "]\n"
+                + "    " + NormalSection.CLUSTERS.name() + ": [" + quoted(cluster) + "]\n"
+                + "    " + setting + "\n");
+    }
+
+    /** Returns a scalar of printable ASCII that the configuration reads as this text, without a variable in it. */
+    private static String quoted(String text) {
+        return text.codePoints()
+                .mapToObj(each -> switch (each) {
+                    case '"', '\\' -> "\\" + (char) each;
+                    case '$' -> "$$";
+                    default ->
+                        each >= ' ' && each <= '~'
+                                ? Character.toString(each)
+                                : (Character.isBmpCodePoint(each) ? "\\u%04x" : "\\U%08x").formatted(each);
+                })
+                .collect(Collectors.joining("", "\"", "\""));
+    }
+}

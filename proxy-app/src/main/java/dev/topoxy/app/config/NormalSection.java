@@ -1,0 +1,104 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.app.config.ValueType.ListOf;
+import dev.topoxy.app.config.ValueType.Single;
+import dev.topoxy.filters.application.Norm;
+import dev.topoxy.filters.application.Norms;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.risk.Risk;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The settings that say what is normal for applications. */
+final class NormalSection {
+
+    static final String NAME = "normal";
+
+    private static final List<String> KINDS = Stream.<Enum<?>>concat(
+                    Stream.of(Problem.Kind.values()), Stream.of(Risk.Kind.values()))
+            .map(NormalSection::word)
+            .toList();
+
+    static final ConfigKey<List<String>> APPLICATIONS = ConfigKey.required(
+            "applications",
+            new ListOf<>(new Single<>("a pattern like orders-*", Types.NON_EMPTY_TEXT.parser())),
+            "`*` stands for any text.");
+    static final ConfigKey<List<String>> CLUSTERS = ConfigKey.optional(
+            "clusters", new ListOf<>(Types.NON_EMPTY_TEXT), "all", "Names of the clusters in which the entry applies.");
+    static final ConfigKey<Duration> MAX_DELAY = ConfigKey.optional(
+            "max.delay.ms",
+            Types.millis(1000, Integer.MAX_VALUE),
+            "learned",
+            "Time that records may wait while the application runs.");
+    static final ConfigKey<Duration> MAX_STOPPED = ConfigKey.optional(
+            "max.stopped.ms",
+            Types.millis(1000, Integer.MAX_VALUE),
+            "learned",
+            "Time that the application may be stopped while records wait.");
+    static final ConfigKey<List<String>> IGNORE = ConfigKey.optional(
+            "ignore",
+            new ListOf<>(new Single<>("a kind of problem or risk", NormalSection::kind)),
+            "none",
+            "Kinds of problems and risks that raise no alarm.");
+
+    static final Section SECTION = new Section(
+            NAME + "[]",
+            "What is normal for some applications.",
+            List.of(APPLICATIONS, CLUSTERS, MAX_DELAY, MAX_STOPPED, IGNORE),
+            List.of());
+
+    private NormalSection() {}
+
+    static String word(Enum<?> kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String kind(String text) {
+        String word = text.toLowerCase(Locale.ROOT).replace('-', '_');
+        if (KINDS.contains(word)) {
+            return word;
+        }
+        throw new IllegalArgumentException("'" + text + "' is not a kind of problem or risk: "
+                + Suggestion.closest(word, KINDS)
+                        .map(similar -> "did you mean " + similar + "?")
+                        .orElseGet(() -> "use one of " + String.join(", ", KINDS)));
+    }
+
+    /** Returns the norms of each of the clusters with these names. */
+    static Map<String, Norms> read(SectionReader root, List<String> clusters) {
+        Map<String, List<Norms.Entry>> entries = new HashMap<>();
+        clusters.forEach(cluster -> entries.put(cluster, new ArrayList<>()));
+        for (SectionReader entry : root.list(SECTION)) {
+            Norm norm = norm(entry);
+            List<String> patterns = entry.get(APPLICATIONS).orElse(List.of());
+            for (String cluster : entry.get(CLUSTERS).orElse(clusters)) {
+                List<Norms.Entry> ofCluster = entries.get(cluster);
+                if (ofCluster == null) {
+                    entry.error(
+                            CLUSTERS, "'" + cluster + "' is not a cluster: use one of " + String.join(", ", clusters));
+                } else {
+                    patterns.forEach(pattern -> ofCluster.add(new Norms.Entry(pattern, norm)));
+                }
+            }
+        }
+        return entries.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> new Norms(each.getValue())));
+    }
+
+    private static Norm norm(SectionReader entry) {
+        if (entry.isMap() && !entry.has(MAX_DELAY) && !entry.has(MAX_STOPPED) && !entry.has(IGNORE)) {
+            entry.error("has no effect: specify max.delay.ms, max.stopped.ms or ignore");
+        }
+        return new Norm(
+                entry.get(MAX_DELAY),
+                entry.get(MAX_STOPPED),
+                Set.copyOf(entry.get(IGNORE).orElse(List.of())));
+    }
+}

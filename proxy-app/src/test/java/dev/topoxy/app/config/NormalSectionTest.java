@@ -1,0 +1,132 @@
+package dev.topoxy.app.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Norm;
+import dev.topoxy.filters.application.Norms;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.risk.Risk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NormalSectionTest {
+
+    private static final Instant NOW = Instant.parse("2026-01-05T14:00:00Z");
+    private static final String CLUSTERS = """
+        clusters:
+          - {name: main, bootstrap.servers: "a:9092"}
+          - {name: test, bootstrap.servers: "b:9092", listen: "127.0.0.1:29092"}
+        """;
+
+    @TempDir
+    Path directory;
+
+    private Norms load(String cluster, String yaml) throws IOException, InvalidConfigException {
+        Path file = Files.writeString(directory.resolve("topoxy.yaml"), CLUSTERS + yaml);
+        return new ConfigLoader(directory, Map.of("HOME", "/root"))
+                .fromFile(file)
+                .cluster(cluster)
+                .orElseThrow()
+                .norms();
+    }
+
+    private static Optional<String> lines(String application, Kind kind, Duration lasted) {
+        return NormalLines.of(
+                "main", Application.builder(application, NOW).build(), Problem.of(kind, "", "", "", NOW.minus(lasted)));
+    }
+
+    @Test
+    void the_most_specific_pattern_sets_a_duration_and_ignored_kinds_add_up() throws Exception {
+        String yaml = """
+            normal:
+              - {applications: retry-orders, max.delay.ms: 5m, clusters: main}
+              - {applications: [retry-*, reports], max.delay.ms: 15m, max.stopped.ms: 25h, ignore: hot-partition}
+              - {applications: "*", ignore: [uneven_tasks]}
+            """;
+
+        assertThat(load("main", yaml).of("retry-orders"))
+                .isEqualTo(new Norm(
+                        Optional.of(Duration.ofMinutes(5)),
+                        Optional.of(Duration.ofHours(25)),
+                        Set.of("hot_partition", "uneven_tasks")));
+        assertThat(load("test", yaml).of("retry-orders").maxDelay()).contains(Duration.ofMinutes(15));
+        assertThat(load("main", yaml).of("orders"))
+                .isEqualTo(new Norm(Optional.empty(), Optional.empty(), Set.of("uneven_tasks")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        [{applications: a, ignore: [faling_behind]}]  | normal[0].ignore: 'faling_behind' is not a kind of problem or risk: did you mean falling_behind?
+        [{applications: a, ignore: [everything]}]     | use one of login_failed, access_denied
+        [{applications: a}]                           | has no effect: specify max.delay.ms, max.stopped.ms or ignore
+        [{ignore: stopped}]                           | applications is missing
+        [{applications: a, max.delay: 1m}]            | did you mean max.delay.ms?
+        [{applications: a, clusters: prod, ignore: stopped}] | 'prod' is not a cluster: use one of main, test
+        {applications: a, ignore: stopped}            | is a map: specify a list
+        """)
+    void a_mistake_is_an_error_that_names_the_fix(String normal, String message) {
+        assertThatThrownBy(() -> load("main", "normal: " + normal))
+                .isInstanceOfSatisfying(
+                        InvalidConfigException.class,
+                        e -> assertThat(String.join("\n", e.errors())).contains(message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "orders",
+                "null",
+                "a, b",
+                "${HOME}",
+                "$$",
+                "x\"]\n  - {ignore: stopped} #",
+                "a\\n",
+                "ü\u001b\u2028😀"
+            })
+    void pasted_lines_apply_to_exactly_their_application(String name) throws Exception {
+        String lines = lines(name, Kind.STOPPED, Duration.ofMinutes(20)).orElseThrow();
+
+        assertThat(lines).matches("([ -~]+\n){4}");
+        assertThat(load("main", lines).entries())
+                .containsExactly(new Norms.Entry(
+                        name, new Norm(Optional.empty(), Optional.of(Duration.ofMinutes(90)), Set.of())));
+        assertThat(load("test", lines).entries()).isEmpty();
+    }
+
+    @Test
+    void the_lines_fit_the_finding() throws Exception {
+        Duration month = Duration.ofDays(30);
+
+        assertThat(lines("a", Kind.FALLING_BEHIND, Duration.ofMinutes(2)).orElseThrow())
+                .endsWith("max.delay.ms: 15m\n");
+        assertThat(lines("a", Kind.STOPPED, month).orElseThrow()).endsWith("ignore: [stopped]\n");
+        assertThat(lines("a", Kind.LOGIN_FAILED, month)).isEmpty();
+        for (Risk.Kind kind : Risk.Kind.values()) {
+            Risk risk = new Risk(kind, "", "", List.of(), Optional.empty(), Optional.empty());
+            String lines = NormalLines.of("main", Application.builder("a", NOW).build(), risk)
+                    .orElseThrow();
+            assertThat(load("main", lines).of("a").ignores(kind)).as("%s", kind).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "orders-*", " orders"})
+    void a_name_that_would_match_other_applications_gets_no_lines(String name) {
+        assertThat(lines(name, Kind.STOPPED, Duration.ZERO)).isEmpty();
+    }
+}
