@@ -12,6 +12,10 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -20,10 +24,12 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
+import org.apache.kafka.common.utils.Utils;
 
 /** The questions of one round. Each is one request, which changes nothing, and fails like {@link Brokers#ask}. */
 final class ClusterQueries {
@@ -111,6 +117,26 @@ final class ClusterQueries {
                 new StreamsGroupDescribeRequest.Builder(new StreamsGroupDescribeRequestData().setGroupIds(groups));
         return brokers.ask(coordinator, request, StreamsGroupDescribeResponseData.class)
                 .groups();
+    }
+
+    /**
+     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, so this asks for
+     * a group that only a right to all groups covers. The right to describe the cluster lists all groups, too.
+     */
+    boolean listsAllGroups(String unusedName) throws IOException {
+        if (describeClassic(any, List.of(unusedName)).stream()
+                .noneMatch(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())) {
+            return true;
+        }
+        var request = new DescribeClusterRequest.Builder(
+                new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
+        try {
+            int rights =
+                    brokers.ask(any, request, DescribeClusterResponseData.class).clusterAuthorizedOperations();
+            return Utils.from32BitField(rights).contains(AclOperation.DESCRIBE.code());
+        } catch (UnsupportedVersionException e) {
+            return false;
+        }
     }
 
     /** Returns the partition counts of all topics that Topoxy may describe. */

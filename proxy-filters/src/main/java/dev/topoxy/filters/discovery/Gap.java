@@ -17,6 +17,12 @@ enum Gap {
             + " topics."),
     DENIED("Topoxy may not describe some groups or their topics, so applications may be missing. Allow its user to"
             + " DESCRIBE all groups and topics."),
+    HIDDEN_GROUPS(
+            "Topoxy's user may not describe all groups, so the brokers may hide applications. Allow it to DESCRIBE"
+                    + " all groups, or name your applications with `--applications`."),
+    HIDDEN_TOPICS(
+            "Topoxy's user may not describe all topics, so the brokers may hide changelogs and stopped applications."
+                    + " Allow it to DESCRIBE all topics, or with `--applications` those that start with their ids."),
     UNANSWERED(
             "Some discovered applications may be missing or out of date. A broker does not answer, or its response is"
                     + " too large for Topoxy's heap (-Xmx)."),
@@ -34,7 +40,7 @@ enum Gap {
         return switch (result) {
             case DENIED -> Optional.of(DENIED);
             case FAILED -> Optional.of(UNANSWERED);
-            case NONE, APPLICATION, OTHER -> Optional.empty();
+            case NONE, APPLICATION, OTHER, MOVED -> Optional.empty();
         };
     }
 

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
@@ -108,7 +109,8 @@ final class GroupScan {
         if (nanoTime.getAsLong() - groupsDueAt >= 0) {
             listGroups(cluster);
         }
-        List<ListedGroup> described = describe(cluster);
+        List<ListedGroup> described = due();
+        describe(cluster, described);
         if (nanoTime.getAsLong() - topicsDueAt >= 0) {
             listTopics(cluster);
         }
@@ -124,6 +126,44 @@ final class GroupScan {
             gaps.add(Gap.UNANSWERED);
         }
         return gaps;
+    }
+
+    /**
+     * Looks at every group and at no offsets, instead of running rounds. Blocks.
+     *
+     * @param matters the groups of which it is a gap that they could not be described
+     * @return what may be missing from the results
+     */
+    Set<Gap> runOnce(ClusterQueries cluster, Predicate<String> matters) {
+        listGroups(cluster);
+        describeAll(cluster, all().toList());
+        if (listingGaps.contains(Gap.UNANSWERED) || all().anyMatch(GroupScan::isUnanswered)) {
+            listGroups(cluster);
+            describeAll(
+                    cluster,
+                    all().filter(group -> group.result() == Result.NONE || isUnanswered(group))
+                            .toList());
+        }
+        listTopics(cluster);
+        Set<Gap> gaps = EnumSet.noneOf(Gap.class);
+        gaps.addAll(listingGaps);
+        all().filter(group -> matters.test(group.id()))
+                .flatMap(group -> isUnanswered(group) ? Stream.of(Gap.UNANSWERED) : Gap.of(group.result()).stream())
+                .forEach(gaps::add);
+        if (!hasTopics) {
+            gaps.add(Gap.NO_TOPICS);
+        }
+        return gaps;
+    }
+
+    private static boolean isUnanswered(ListedGroup group) {
+        return group.result() == Result.MOVED || group.result() == Result.FAILED;
+    }
+
+    private void describeAll(ClusterQueries cluster, List<ListedGroup> wanted) {
+        for (int from = 0; from < wanted.size(); from += MAX_GROUPS_PER_ROUND) {
+            describe(cluster, wanted.subList(from, Math.min(wanted.size(), from + MAX_GROUPS_PER_ROUND)));
+        }
     }
 
     private void listGroups(ClusterQueries cluster) {
@@ -173,31 +213,34 @@ final class GroupScan {
         }
     }
 
-    /** Describes the groups that have waited longest, and returns them. */
-    private List<ListedGroup> describe(ClusterQueries cluster) {
+    /** Returns the groups that have waited longest. */
+    private List<ListedGroup> due() {
         long now = nanoTime.getAsLong();
-        List<ListedGroup> due = all().filter(group -> group.isDue(now) && !leaveToProxies(group))
+        return all().filter(group -> group.isDue(now) && !leaveToProxies(group))
                 .sorted(Comparator.comparingLong(group -> group.dueAt() - now))
                 .limit(MAX_GROUPS_PER_ROUND)
                 .toList();
+    }
+
+    private void describe(ClusterQueries cluster, List<ListedGroup> due) {
+        long now = nanoTime.getAsLong();
         Set<ListedGroup> known =
                 due.stream().filter(group -> group.application().isPresent()).collect(Collectors.toSet());
-        Map<String, ListedGroup> empty = new HashMap<>();
+        Map<String, ListedGroup> undecided = new HashMap<>();
         Set<ListedGroup> unasked = new HashSet<>(due);
         for (Node broker : cluster.nodes()) {
             for (List<ListedGroup> batch : batches(due, broker)) {
                 batch.forEach(unasked::remove);
-                if (!describe(cluster, broker, batch, empty)) {
+                if (!describe(cluster, broker, batch, undecided)) {
                     break;
                 }
             }
         }
         // The coordinator of the others is gone, or has not responded.
         unasked.forEach(group -> group.failed(now));
-        offsets.topicsOfApplications(empty.keySet())
-                .forEach((id, topics) -> Optional.ofNullable(empty.get(id))
-                        .ifPresent(group -> topics.ifPresentOrElse(
-                                names -> group.isStopped(names, time(), now), () -> group.isOther(now))));
+        Map<String, Optional<Set<String>>> committed = offsets.topicsOfApplications(undecided.keySet());
+        undecided.forEach((id, group) -> Optional.ofNullable(committed.get(id))
+                .ifPresentOrElse(topics -> group.committed(topics, time(), now), () -> group.failed(now)));
         if (due.stream()
                 .anyMatch(group -> group.application().isPresent()
                         && !known.contains(group)
@@ -205,7 +248,6 @@ final class GroupScan {
             // A new application has new topics.
             topicsDueAt = topicsListedAt + LIST_GROUPS.toNanos();
         }
-        return due;
     }
 
     /** Returns whether proxies know more about a group than its coordinator does. What was found is then dropped. */
@@ -248,10 +290,10 @@ final class GroupScan {
     /**
      * Describes groups with the same coordinator and protocol. Returns false if it does not respond.
      *
-     * @param empty gets the classic groups without members that are not known to be applications
+     * @param undecided gets the classic groups of which only the commits can tell whether they are applications, and what they read
      */
     private boolean describe(
-            ClusterQueries cluster, Node broker, List<ListedGroup> batch, Map<String, ListedGroup> empty) {
+            ClusterQueries cluster, Node broker, List<ListedGroup> batch, Map<String, ListedGroup> undecided) {
         List<String> ids = batch.stream().map(ListedGroup::id).toList();
         try {
             if (batch.get(0).listing().protocol() == Protocol.STREAMS) {
@@ -262,7 +304,7 @@ final class GroupScan {
                 cluster.describeClassic(broker, ids)
                         .forEach(each -> answered(each.groupId(), each.errorCode())
                                 .filter(group -> !group.described(each, time(), nanoTime.getAsLong()))
-                                .ifPresent(group -> empty.put(group.id(), group)));
+                                .ifPresent(group -> undecided.put(group.id(), group)));
             }
             return true;
         } catch (IOException e) {

@@ -46,6 +46,8 @@ final class ListedGroup {
         APPLICATION,
         OTHER,
         DENIED,
+        /** The listing is out of date. */
+        MOVED,
         FAILED
     }
 
@@ -55,6 +57,10 @@ final class ListedGroup {
     private long dueAt;
     private Optional<ClassicLayout> layout = Optional.empty();
     private Map<String, Integer> internalTopics = Map.of();
+
+    /** The members of a classic group that is not known to be an application yet. */
+    private List<Member> undecided = List.of();
+
     private volatile Optional<DiscoveredGroup> application = Optional.empty();
 
     ListedGroup(String id, Listing listing, long now) {
@@ -139,7 +145,7 @@ final class ListedGroup {
     /**
      * Records the description of a classic group.
      *
-     * @return false if it has no members, and only its commits can tell whether it is an application
+     * @return false if it is empty or its stream threads rebalance, so that only its commits can tell what it reads
      */
     boolean described(DescribeGroupsResponseData.DescribedGroup group, Instant time, long now) {
         Optional<ClassicDescription> stable = ClassicDescription.of(group);
@@ -159,14 +165,28 @@ final class ListedGroup {
                     now);
         } else {
             postpone(Result.NONE, APPLICATION_INTERVAL, now);
-            return !group.members().isEmpty();
+            List<Member> members = DescribedMembers.of(group, time);
+            undecided = members.stream()
+                            .anyMatch(member -> Member.thread(member.clientId()).isPresent())
+                    ? members
+                    : List.of();
+            return undecided.isEmpty() && !members.isEmpty();
         }
         return true;
     }
 
-    /** Records that an empty classic group is an application, which has committed offsets of these topics. */
-    void isStopped(Set<String> topics, Instant time, long now) {
-        foundClassic(membership(List.of(), Optional.empty()), List.copyOf(topics), time, now);
+    /**
+     * Decides about a classic group that was not seen stable.
+     *
+     * @param topics those of its commits; empty unless they are commits of Kafka Streams
+     */
+    void committed(Optional<Set<String>> topics, Instant time, long now) {
+        if (topics.isEmpty() && undecided.isEmpty()) {
+            isOther(now);
+        } else {
+            foundClassic(membership(undecided, Optional.empty()), List.copyOf(topics.orElse(Set.of())), time, now);
+        }
+        undecided = List.of();
     }
 
     private Membership membership(List<Member> members, Optional<Roster> roster) {
@@ -198,7 +218,7 @@ final class ListedGroup {
     }
 
     /** Records that the group is no Streams application. */
-    void isOther(long now) {
+    private void isOther(long now) {
         forget();
         postpone(Result.OTHER, OTHER_INTERVAL, now);
     }
@@ -210,7 +230,7 @@ final class ListedGroup {
 
     /** Records that the listing is out of date. */
     void moved(long now) {
-        postpone(Result.NONE, APPLICATION_INTERVAL, now);
+        postpone(Result.MOVED, APPLICATION_INTERVAL, now);
     }
 
     void failed(long now) {

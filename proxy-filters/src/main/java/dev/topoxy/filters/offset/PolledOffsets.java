@@ -99,12 +99,16 @@ public final class PolledOffsets {
     }
 
     /**
-     * Asks for the offsets of those groups that have waited longest, in three batches. Blocks.
+     * Asks for the offsets of those groups that have waited longest. Blocks.
      *
      * @param readingOf is only called for these groups, because the partitions of all may not fit into the heap
      */
     public void poll(Collection<String> due, Function<String, Reading> readingOf) {
-        List<Reading> readings = choose(due, readingOf);
+        poll(choose(due, readingOf));
+    }
+
+    /** Asks for the offsets of these groups, in three batches. Blocks. */
+    public void poll(List<Reading> readings) {
         // Commits come first, because an end that is older than a commit would hide waiting records.
         var commits = brokers.commits(readings.stream()
                 .filter(reading -> !reading.partitions.isEmpty())

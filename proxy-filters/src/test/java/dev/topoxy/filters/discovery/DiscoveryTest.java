@@ -240,6 +240,20 @@ class DiscoveryTest {
     }
 
     @Test
+    void an_application_that_never_finishes_a_rebalance_is_found() {
+        DescribedClassicGroup.rebalancing(run("shop", "shop-0"));
+        DescribedClassicGroup.rebalancing(run("reader", "consumer"))
+                .members()
+                .get(0)
+                .setClientId("consumer-reader-1");
+        pass(5);
+
+        assertThat(names()).containsExactly("shop");
+        assertThat(shop().membership().members()).hasSize(1);
+        assertThat(shop().lag()).hasValue(10);
+    }
+
+    @Test
     void deleted_records_and_a_marker_do_not_wait_for_a_stopped_application() {
         cluster.starts.put(ORDERS, 99L);
         run("shop");
