@@ -157,11 +157,12 @@
             <resource>
                 <directory>src/main/resources</directory>
             </resource>
-            <!-- The web page links to this part of the manual. -->
+            <!-- The web page links to these parts of the manual. -->
             <resource>
                 <directory>../docs</directory>
                 <includes>
                     <include>problems.md</include>
+                    <include>risks.md</include>
                 </includes>
                 <targetPath>dev/topoxy/page</targetPath>
             </resource>

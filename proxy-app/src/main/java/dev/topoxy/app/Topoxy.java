@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code topoxy} program. Runs the proxy, checks its configuration, or runs a {@link Command}. The exit code is 0
- * for success, 1 if the program could not run, 2 for invalid options or configuration, 4 if a topology was rejected,
+ * for success, 1 if the program could not run, 2 for invalid options or configuration, 4 if a topology was rejected
+ * or an audit has found that data may be lost,
  * and 128 plus the signal number after a second signal. User errors are printed without a stack trace.
  */
 public final class Topoxy {
@@ -100,7 +101,7 @@ public final class Topoxy {
                 case "check" -> runProxy(true, rest);
                 case "help" -> print(RunOptions.help());
                 case "completion" -> print(completion(rest).script());
-                default -> print(command(args[0]).run(List.of(rest), environment));
+                default -> print(command(args[0]).withProgressTo(err).run(List.of(rest), environment));
             };
         } catch (CommandException e) {
             print(e.output());

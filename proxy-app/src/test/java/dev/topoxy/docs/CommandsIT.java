@@ -192,6 +192,12 @@ class CommandsIT {
                     .filter(example -> !example.output().isEmpty())
                     .forEach(example -> shell.expect(example.text(), example.outputPattern()));
 
+            // The applications of other tests have stopped, which is a risk.
+            assertThat(ExampleKind.AUDIT.texts())
+                    .isNotEmpty()
+                    .allSatisfy(command -> assertThat(shell.run(command + " || [ $? = 4 ]"))
+                            .containsPattern("\norders +1 .* none found\n"));
+
             try (StreamsApp next = startApplication(proxy, "orders-next", settings)) {
                 NativeTopology.awaitAvailable(proxy, next.setup().applicationId());
                 ExampleKind.QUERY.texts().forEach(shell::run);

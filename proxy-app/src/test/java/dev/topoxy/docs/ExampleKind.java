@@ -41,6 +41,7 @@ public enum ExampleKind {
     // CommandsIT
     INSTALLATION("sh", "(tar|cd|javac|mkdir|jar|openssl|source) .*"),
     CONFIGURATION_CHECK("sh", "bin/topoxy (check .*|.* --check)"),
+    AUDIT("sh", "bin/topoxy audit .*"),
     VIEWER("sh", "bin/topoxy --mode viewer .*"),
     START("sh", "bin/topoxy --.*"),
     SNI_QUERY("sh", "bin/topoxy .* broker-1\\.kafka\\.example\\.com:9093"),

@@ -32,7 +32,7 @@ public final class ProxyProcess implements ProxyUnderTest {
     public static final Map<String, String> SMALL_HEAP =
             Map.of("TOPOXY_JVM_OPTS", "-Xmx64m -XX:MaxDirectMemorySize=256m");
 
-    private static final String MAIN_CLASS = "dev.topoxy.app.Topoxy";
+    static final String MAIN_CLASS = "dev.topoxy.app.Topoxy";
     /** Only for a proxy that hangs. On a loaded machine, the two seconds of CPU time for a start can take a minute. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
@@ -109,7 +109,7 @@ public final class ProxyProcess implements ProxyUnderTest {
     }
 
     /** Returns the class path of this JVM without test dependencies. */
-    private static String productClassPath() {
+    static String productClassPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(part -> Stream.of("test-classes", "kafka-streams", "rocksdb", "junit", "surefire")
                         .noneMatch(part::contains))

@@ -14,14 +14,16 @@ final class Machine {
 
     static List<String> facts(Optional<String> haproxy) {
         return List.of(
-                "cores: " + Runtime.getRuntime().availableProcessors() + ", " + cpuModel(),
+                cores(),
                 "system: " + System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 "java: " + System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"),
                 "Kafka broker and tools: " + KafkaArtifacts.V4_3,
                 "HAProxy: " + haproxy.orElse("not installed"));
     }
 
-    private static String cpuModel() {
+    static String cores() { return "cores: " + Runtime.getRuntime().availableProcessors() + ", " + cpuModel(); }
+
+private static String cpuModel() {
         try {
             return Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
                     .filter(line -> line.startsWith("model name"))

@@ -76,8 +76,10 @@ final class PageFiles {
                 file("/app.js", "app.js"),
                 file("/favicon.svg", "favicon.svg"),
                 file("/problems.html", "problems.html"),
-                // The build copies it from the manual.
+                file("/risks.html", "risks.html"),
+                // The build copies these from the manual.
                 file("/problems.md", "problems.md"),
+                file("/risks.md", "risks.md"),
                 file("/api/v1/openapi.json", "openapi.json"),
                 folder("components"),
                 folder("components/drawing"),

@@ -1,5 +1,7 @@
 package dev.topoxy.app.cli;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,7 +11,7 @@ import org.apache.commons.cli.Options;
 /** A command such as {@code topoxy health}: it queries a running proxy or broker, prints the result and exits. */
 public abstract class Command {
     private final String name;
-    private final String summary;
+    private final String summary; private PrintWriter err = new PrintWriter(Writer.nullWriter());
 
     /**
      * @param summary what the command does, in one line
@@ -22,7 +24,7 @@ public abstract class Command {
     /** Returns all commands in the order of the help. */
     static List<Command> all() {
         return List.of(
-                new TopCommand(),
+                new AuditCommand(), new TopCommand(),
                 new ExplainCommand(),
                 new GroupsCommand(),
                 GroupDocumentCommand.describe(),
@@ -37,6 +39,16 @@ public abstract class Command {
     /** Returns the command with the given name. */
     public static Optional<Command> named(String name) {
         return all().stream().filter(command -> command.name.equals(name)).findFirst();
+    }
+
+    /** Lets a slow command report its progress, which is otherwise discarded. */
+    public final Command withProgressTo(PrintWriter standardError) {
+        err = standardError;
+        return this;
+    }
+
+    final ProgressLine progress() {
+        return new ProgressLine(err);
     }
 
     /**

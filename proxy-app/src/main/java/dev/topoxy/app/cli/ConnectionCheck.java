@@ -32,7 +32,7 @@ record ConnectionCheck(Finding finding, Optional<ApiVersionsResponseData> versio
 
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final String SUBJECT = "connection";
+    static final String SUBJECT = "connection";
 
     /** Checks all brokers at the same time. */
     static List<ConnectionCheck> of(List<HostPort> brokers, Optional<BrokerTlsSettings> tls) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 final class Doctor {
 
     private static final String LOGIN = "login";
+    private static final String BROKER_ADDRESSES = "broker addresses";
 
     private static final Map<String, Object> ADMIN = Map.of(
             AdminClientConfig.CLIENT_ID_CONFIG, "topoxy-doctor",
@@ -71,6 +73,15 @@ final class Doctor {
             }
         }
         return findings;
+    }
+
+    /** Returns the first reason why Topoxy cannot connect to the brokers or log in, if there is one. */
+    Optional<Finding> whyNoAccess() throws InterruptedException {
+        return examine().stream()
+                .filter(finding -> finding.answer() == Finding.Answer.NO)
+                .filter(finding ->
+                        Set.of(ConnectionCheck.SUBJECT, LOGIN, BROKER_ADDRESSES).contains(finding.subject()))
+                .findFirst();
     }
 
     private void examineWithLogin(HostPort server) throws InterruptedException {
@@ -140,7 +151,7 @@ final class Doctor {
         }
         if (failure instanceof TimeoutException) {
             return Finding.no(
-                    "broker addresses",
+                    BROKER_ADDRESSES,
                     server + " responds, but the brokers do not at the addresses that they advertise",
                     "correct advertised.listeners of the brokers, or this machine's DNS and firewalls");
         }

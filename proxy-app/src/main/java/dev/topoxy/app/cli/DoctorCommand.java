@@ -52,7 +52,7 @@ final class DoctorCommand extends Command {
         config.warnings().forEach(warning -> screen.append("warning: " + warning + "\n"));
         long failures = 0;
         for (ClusterConfig cluster : config.clusters()) {
-            List<Finding> findings = examine(cluster, config.mode(), environment.containsKey("TOPOXY_LOG_LEVEL"));
+            List<Finding> findings = examine(cluster, config.mode(), environment);
             screen.append("cluster '" + cluster.name() + "' at " + cluster.access() + "\n");
             findings.forEach(finding -> screen.append(finding.lines()));
             failures += findings.stream().filter(Finding::isFailure).count();
@@ -70,24 +70,15 @@ final class DoctorCommand extends Command {
         return screen.toString();
     }
 
-    /** Keeps the log off the screen, unless the user has asked for it. */
-    private static List<Finding> examine(ClusterConfig cluster, Mode mode, boolean logs) throws CommandException {
-        Map<Logger, Level> levels = new HashMap<>();
-        if (!logs) {
-            Stream.of("org.apache.kafka", Logger.ROOT_LOGGER_NAME)
-                    .map(LoggerFactory::getLogger)
-                    .filter(Logger.class::isInstance)
-                    .map(Logger.class::cast)
-                    .forEach(logger -> levels.put(logger, logger.getEffectiveLevel()));
-        }
-        levels.keySet().forEach(logger -> logger.setLevel(Level.OFF));
+    private static List<Finding> examine(ClusterConfig cluster, Mode mode, Map<String, String> environment) throws CommandException {
+ MutedLog log = new MutedLog(environment);
         try {
             return new Doctor(cluster, mode).examine();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw CommandException.failure("interrupted");
         } finally {
-            levels.forEach(Logger::setLevel);
+            log.restore();
         }
     }
 }

@@ -1,10 +1,13 @@
 package dev.topoxy.app.cli;
 
+import static dev.topoxy.app.cli.PlainText.INDENT;
+
 import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.UnknownLag;
 import dev.topoxy.app.api.MemberDetails;
+import dev.topoxy.app.api.RiskEntry;
 import dev.topoxy.app.api.TimelineReport;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TopicState;
@@ -15,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,22 +26,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the text of {@code topoxy explain}: the problems, the lag, and then the events. Times are in UTC. */
+/** Writes the text of {@code topoxy explain}: the problems, the risks, the lag, and then the events. Times are in UTC. */
 final class Explanation {
 
-    private static final int WIDTH = 100;
     private static final int MAX_LISTED = 5;
-    private static final String INDENT = "  ";
+
     private static final String EVENT_INDENT = " ".repeat("  00:00:00  ".length());
-    private static final Pattern PROMPT = Pattern.compile("^([\\s\\p{Z}]*)\\$");
+
     private static final DateTimeFormatter DAY = formatter("uuuu-MM-dd");
     private static final DateTimeFormatter CLOCK = formatter("HH:mm:ss");
 
-    private final List<String> lines = new ArrayList<>();
+    private final PlainText lines = new PlainText();
     private final TimelineReport timeline;
 
     private Explanation(TimelineReport timeline) {
@@ -63,17 +63,16 @@ final class Explanation {
                 + details.map(known -> known.summary().statusText()).orElse("unknown, no client uses the proxy"));
         details.ifPresent(known -> {
             String whyUnknown = Objects.toString(known.summary().whyUnknown(), "");
-            text.paragraph(INDENT, known.shortages().contains(whyUnknown) ? "" : whyUnknown);
-            known.shortages().forEach(shortage -> text.paragraph("", shortage));
+            text.lines.paragraph(INDENT, known.shortages().contains(whyUnknown) ? "" : whyUnknown);
+            known.shortages().forEach(shortage -> text.lines.paragraph("", shortage));
             text.problems(known.summary().problems());
             text.ignored(known.summary().ignoredProblems());
+            text.risks(known);
             text.members(known.members());
             text.lag(known);
         });
         text.events();
-        return text.lines.stream()
-                .map(line -> Terminal.printable(line).replace('\n', ' ').stripTrailing() + "\n")
-                .collect(Collectors.joining());
+        return text.lines.toString();
     }
 
     private void problems(List<Finding> problems) {
@@ -81,12 +80,12 @@ final class Explanation {
             lines.add("");
             lines.add((problem.equals(problems.get(0)) ? "Problem: " : problem.effect() ? "Effect: " : "Also: ")
                     + problem.title());
-            paragraph(
+            lines.paragraph(
                     INDENT,
                     "Since %s (%s). %s"
                             .formatted(time(problem.since()), between(problem.since(), timeline.to()), problem.text()));
             if (!problem.affects().isEmpty()) {
-                paragraph(INDENT, "Delays " + String.join(", ", problem.affects()) + ".");
+                lines.paragraph(INDENT, "Delays " + String.join(", ", problem.affects()) + ".");
             }
             if (!isEmpty(problem.command())) {
                 lines.add(INDENT + "$ " + problem.command());
@@ -107,7 +106,20 @@ final class Explanation {
         for (Finding problem : problems) {
             lines.add("");
             lines.add("Ignored: " + problem.title());
-            paragraph(INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
+            lines.paragraph(
+                    INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
+        }
+    }
+
+    private void risks(ApplicationDetails details) {
+        for (RiskEntry risk : details.summary().risks()) {
+            lines.add("");
+            lines.risk("", risk);
+        }
+        if (!details.notChecked().isEmpty()) {
+            lines.add("");
+            lines.add("Risks that were not checked");
+            details.notChecked().forEach(each -> lines.notChecked(each.reason(), each.kinds(), each.topics()));
         }
     }
 
@@ -145,7 +157,7 @@ final class Explanation {
         Long caughtUpInMs = application.caughtUpInMs();
         if (caughtUpInMs != null) {
             Duration left = Duration.ofMillis(caughtUpInMs);
-            paragraph(
+            lines.paragraph(
                     INDENT,
                     "At this rate, it will have caught up in %s, at about %s."
                             .formatted(
@@ -155,10 +167,10 @@ final class Explanation {
         UnknownLag unknown = application.lagUnknown();
         if (unknown != null) {
             Instant since = unknown.since();
-            paragraph(INDENT, (since == null ? "" : "Unknown since " + time(since) + ". ") + unknown.reason());
+            lines.paragraph(INDENT, (since == null ? "" : "Unknown since " + time(since) + ". ") + unknown.reason());
         }
         if (!Set.of("current").containsAll(application.partitionStates().keySet())) {
-            paragraph(INDENT, "Partitions: " + counts(application.partitionStates()));
+            lines.paragraph(INDENT, "Partitions: " + counts(application.partitionStates()));
         }
         for (TopicState topic : details.topics()) {
             if (!topic.partitions().isEmpty() || !topic.unknownPartitions().isEmpty()) {
@@ -184,7 +196,7 @@ final class Explanation {
                             + behind(partition.lag(), partition.progress().lagMs(), topic.estimates())
                             + (committed == null ? "" : ", committed offset " + committed)
                             + owner(partition.member(), details));
-                    paragraph(
+                    lines.paragraph(
                             INDENT.repeat(3),
                             Objects.toString(partition.condition().whyUnknown(), ""));
                 });
@@ -223,7 +235,7 @@ final class Explanation {
     private void events() {
         lines.add("");
         lines.add("Events since " + time(timeline.from()) + (timeline.events().isEmpty() ? ": none" : ""));
-        paragraph(INDENT, Objects.toString(timeline.incomplete(), ""));
+        lines.paragraph(INDENT, Objects.toString(timeline.incomplete(), ""));
         String day = "";
         for (Event event : timeline.events()) {
             if (!DAY.format(event.time()).equals(day)) {
@@ -231,10 +243,10 @@ final class Explanation {
                 lines.add(INDENT + day);
             }
             lines.add(INDENT + CLOCK.format(event.time()) + "  " + label(event) + event.title());
-            paragraph(EVENT_INDENT, course(event));
+            lines.paragraph(EVENT_INDENT, course(event));
             // The open problems are explained above.
             if (!"open".equals(event.state())) {
-                paragraph(EVENT_INDENT, event.text());
+                lines.paragraph(EVENT_INDENT, event.text());
                 if (!isEmpty(event.command())) {
                     lines.add(EVENT_INDENT + "$ " + event.command());
                 }
@@ -275,13 +287,5 @@ final class Explanation {
 
     private static boolean isEmpty(@Nullable String text) {
         return text == null || text.isEmpty();
-    }
-
-    private void paragraph(String indent, String text) {
-        if (!text.isEmpty()) {
-            // Only commands may start with a prompt, and a text may come from a store that others can write to.
-            Terminal.wrapped(indent, text, WIDTH)
-                    .forEach(line -> lines.add(PROMPT.matcher(line).replaceFirst("$1\\\\\\$")));
-        }
     }
 }

@@ -42,6 +42,11 @@ record Finding(String subject, Answer answer, String text, String fix, boolean i
         return line + "\n" + (fix.isEmpty() ? "" : " ".repeat(27) + "Fix: " + oneLine(fix) + "\n");
     }
 
+    /** Returns the text and the fix on one line. */
+    String sentences() {
+        return oneLine(text + "." + (fix.isEmpty() ? "" : " Fix: " + fix + "."));
+    }
+
     private static String oneLine(String text) {
         return Terminal.printable(text.replaceAll("\\s+", " "));
     }

@@ -119,8 +119,8 @@ public final class RunOptions {
     public static String help() {
         return """
             Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE
-                   topoxy top|explain|groups|describe|diff|check-topology|publish-topology|doctor|health|ping
-                   topoxy completion bash|zsh
+                   topoxy audit|top|explain|groups|describe|diff|check-topology|publish-topology
+                   topoxy doctor|health|ping|completion [bash|zsh]
             A Kafka proxy that shows what your Kafka Streams applications are doing. Commands have a --help.
             """ + CommandArguments.help(ALL) + """
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190
@@ -132,13 +132,16 @@ public final class RunOptions {
     static Options configuration() {
         Options all = new Options();
         for (CommandLineSetting setting : CommandLineSetting.values()) {
-            String name = setting.option().substring(2);
-            all.addOption(
-                    setting.isFlag()
-                            ? CommandArguments.flag(name, setting.help())
-                            : CommandArguments.value(name, setting.placeholder(), setting.help()));
+            all.addOption(option(setting));
         }
         return all.addOption(CommandArguments.value(CONFIG, "FILE", "Read the configuration from a YAML file."));
+    }
+
+    static Option option(CommandLineSetting setting) {
+        String name = setting.option().substring(2);
+        return setting.isFlag()
+                ? CommandArguments.flag(name, setting.help())
+                : CommandArguments.value(name, setting.placeholder(), setting.help());
     }
 
     private static Options define() {

@@ -29,7 +29,10 @@ final class Terminal implements AutoCloseable {
     /** Size in characters. */
     record Size(int width, int height) {}
 
-    private static final File DEVICE = new File("/dev/tty");
+    static final int STANDARD_OUTPUT = 1;
+ static final int STANDARD_ERROR = 2;
+
+private static final File DEVICE = new File("/dev/tty");
     private static final Size DEFAULT_SIZE = new Size(80, 24);
     private static final String ESCAPE = "\033";
 
@@ -47,9 +50,7 @@ final class Terminal implements AutoCloseable {
     /** Returns the terminal, or empty if the output goes elsewhere. */
     static Optional<Terminal> open() {
         try {
-            boolean interactive =
-                    new ProcessBuilder("test", "-t", "1").inheritIO().start().waitFor() == 0;
-            if (!interactive) {
+            if (!isTerminal(STANDARD_OUTPUT)) {
                 return Optional.empty();
             }
             Terminal terminal = new Terminal(stty("-g"));
@@ -60,9 +61,17 @@ final class Terminal implements AutoCloseable {
             return Optional.of(terminal);
         } catch (IOException e) {
             return Optional.empty();
+        } }
+
+    /** Returns whether a file descriptor of this process is a terminal. */
+    static boolean isTerminal(int descriptor) {
+        try {
+            return new ProcessBuilder("test", "-t", Integer.toString(descriptor)).inheritIO().start().waitFor() == 0;
+        } catch (IOException e) {
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
+            return false;
         }
     }
 

@@ -1,11 +1,11 @@
-// The script of problems.html. It shows the manual's entries about problems, which the proxy serves itself.
+// The script of problems.html and risks.html. It shows a section of the manual, which the proxy serves itself.
 
 import {html, render} from '../lib/preact.js';
 import {Sentence} from '../components/text.js';
 
 /** Returns the introduction and the entries of the section. Links become text, because the other pages are not served. */
-function parse(markdown) {
-  const section = markdown.split(/^## /m).find(each => each.startsWith('Kinds of problems'));
+function parse(markdown, heading) {
+  const section = markdown.split(/^## /m).find(each => each.startsWith(heading));
   const [introduction, ...entries] = section.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1').split(/^### /m).map(part => {
     const [title, ...lines] = part.trim().split(/\s*\n\s*/);
     return {title, text: lines.join(' ')};
@@ -26,7 +26,8 @@ function Manual({introduction, entries}) {
     </main>`;
 }
 
-const response = await fetch('problems.md').catch(() => undefined);
-render(response?.ok ? html`<${Manual} ...${parse(await response.text())} />`
+const {source, section: heading} = document.body.dataset;
+const response = await fetch(source).catch(() => undefined);
+render(response?.ok ? html`<${Manual} ...${parse(await response.text(), heading)} />`
   : html`<main class="page manual"><h1>The manual did not load</h1><p>Reload the page.</p></main>`, document.body);
 document.querySelector('.selected')?.scrollIntoView({block: 'center'});

@@ -1,5 +1,5 @@
 import {html, useState} from '../lib/preact.js';
-import {age, ago, amount, clock, deploymentTitle, duration, listing, problemTitle, waited} from '../lib/format.js';
+import {age, ago, amount, clock, deploymentTitle, duration, listing, plural, problemTitle, waited} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
@@ -26,6 +26,7 @@ const STATUS = {
 /** Orders of the table. Applications without a value come last. */
 const ORDERS = {
   urgent: {label: 'Most urgent first'},
+  risks: {label: 'Most risks first', value: app => app.risks?.length},
   name: {label: 'By name', value: app => app.application, ascending: true},
   lag: {label: 'Most records behind first', value: app => app.lag},
   in: {label: 'Most records in first', value: app => app.recordsInPerSecond},
@@ -168,6 +169,11 @@ function Instances({seen, total}) {
   return total === undefined || seen === total || seen === 0 ? seen : `${seen} of ${total} seen`;
 }
 
+function RiskCount({risks = []}) {
+  return risks.length > 0 && html`<span class="chip state ${risks.some(risk => risk.losesData) ? 'warning' : ''}"
+      title=${readable(risks[0].title, 300)}>${plural(risks.length, 'risk')}</span>`;
+}
+
 function Row({cluster, app, cause, now}) {
   return html`
     <tr>
@@ -176,7 +182,7 @@ function Row({cluster, app, cause, now}) {
           <${Mark} state=${app.status} />
           <${Name} of=${app.application} />${app.kind === 'consumer' && html`<small>consumer</small>`}${
             app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}${
-            app.stopped && html`<small>stopped</small>`}</a>
+            app.stopped && html`<small>stopped</small>`}<${RiskCount} risks=${app.risks} /></a>
       </th>
       <td class="trend"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />

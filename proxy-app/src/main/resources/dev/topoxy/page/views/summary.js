@@ -8,6 +8,7 @@ import {Events, useTimeline} from '../components/events.js';
 import {Icon} from '../components/icons.js';
 import {LagChart} from '../components/lag-chart.js';
 import {Main} from '../components/main.js';
+import {Risks} from '../components/risks.js';
 import {Name, Sentence} from '../components/text.js';
 import {Topics} from '../components/topics.js';
 
@@ -87,6 +88,7 @@ export function Summary({cluster, app}) {
   return html`
     <${Main} class="page glance">
       <${Diagnosis} app=${app} cluster=${cluster} />
+      <${Risks} app=${app} />
       <${Discovered} app=${app} />
       <div>
         <${Panel} title="Records behind">

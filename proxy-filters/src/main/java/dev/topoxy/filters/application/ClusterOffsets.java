@@ -10,6 +10,7 @@ import dev.topoxy.filters.offset.OffsetFeature;
 import dev.topoxy.filters.offset.OffsetQuestions;
 import dev.topoxy.filters.offset.OffsetTracker;
 import dev.topoxy.filters.offset.PartitionFacts;
+import dev.topoxy.filters.offset.Uptime;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
@@ -80,6 +81,14 @@ public final class ClusterOffsets {
      */
     public GroupOffsets find(Application known, Optional<GroupFacts> polled) {
         return judge(known, polled.orElseGet(() -> sources(known.name()).merged()));
+    }
+
+    /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
+    public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
+        Uptime now = new Uptime(0, known.time());
+        return new GroupProgress(now.millis())
+                .update(new GroupSituation(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
+                .offsets();
     }
 
     private GroupOffsets judge(Application known, GroupFacts facts) {

@@ -41,6 +41,11 @@ public final class DescribedClassicGroup {
         Map<TopicPartition, String> tasks = new HashMap<>();
         partitions.forEach(partition -> topics.forEach(
                 topic -> tasks.put(new TopicPartition(topic, partition), topics.indexOf(topic) + "_" + partition)));
+        return member(id, topics, tasks);
+    }
+
+    /** Returns a stream thread that subscribes to topics, and has the partitions of these tasks. */
+    public static DescribedGroupMember member(String id, List<String> topics, Map<TopicPartition, String> tasks) {
         UUID process = UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8));
         return new DescribedGroupMember()
                 .setMemberId(id)

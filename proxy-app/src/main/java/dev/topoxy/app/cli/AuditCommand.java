@@ -1,0 +1,180 @@
+package dev.topoxy.app.cli;
+
+import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.CommandLineSetting;
+import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.cluster.ClusterAudit;
+import dev.topoxy.filters.discovery.BrokerClientConnector;
+import dev.topoxy.filters.discovery.Brokers;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.offset.AdminConnection;
+import dev.topoxy.filters.offset.AdminQueries;
+import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.support.ModelClock;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.Options;
+import org.apache.kafka.common.KafkaException;
+
+/** Prints the risks and the lag of a cluster's Streams applications. It needs no proxy, and only asks the brokers. */
+final class AuditCommand extends Command {
+
+    /** The exit code if an application may lose data. */
+    private static final int LOSES_DATA = 4;
+
+    private static final List<String> FORMATS = List.of("text", "json");
+    private static final String APPLICATIONS = "applications";
+    private static final String IGNORE = "ignore";
+
+    /** A response may take the heap divided by this number. It is several times larger when it is decoded. */
+    private static final int RESPONSE_DIVISOR = 16;
+
+    AuditCommand() {
+        super("audit", "Print the risks and the lag of all Streams applications of a cluster. Changes nothing in it.");
+    }
+
+    @Override
+    Options options() {
+        return new Options()
+                .addOption(RunOptions.option(CommandLineSetting.BOOTSTRAP_SERVERS))
+                .addOption(RunOptions.option(CommandLineSetting.COMMAND_CONFIG))
+                .addOption(CommandArguments.value(APPLICATIONS, "IDS", "Only these applications, separated by commas."))
+                .addOption(
+                        CommandArguments.value(IGNORE, "KINDS", "Kinds of risks that you accept, separated by commas."))
+                .addOption(CommandArguments.choice("format", "FORMAT", FORMATS));
+    }
+
+    @Override
+    Map<String, List<String>> choices() {
+        return Map.of("format", FORMATS);
+    }
+
+    @Override
+    String notes() {
+        return """
+            Example: topoxy audit --bootstrap-servers broker1:9092
+            Exit codes: 0 no risk of losing data, 1 failed or incomplete, 2 invalid options, 4 data may be lost.
+            """;
+    }
+
+    @Override
+    String run(CommandLine options, Map<String, String> environment) throws CommandException {
+        boolean json = choice(options, "format").equals("json");
+        Set<Risk.Kind> ignored = ignored(options);
+        Set<String> wanted = list(options, APPLICATIONS);
+        ClusterConfig cluster = cluster(options, environment);
+        MutedLog log = new MutedLog(environment);
+        AuditReport report;
+        try {
+            report = AuditReport.of(
+                    audit(cluster, wanted), ignored, ModelClock.SYSTEM.instant().truncatedTo(ChronoUnit.SECONDS));
+        } finally {
+            log.restore();
+        }
+        String output = json ? json(report) : AuditText.of(report);
+        if (report.losesData() || !report.complete()) {
+            throw CommandException.rejection(
+                    report.losesData() ? LOSES_DATA : CommandException.FAILED, output, report.verdict());
+        }
+        return output;
+    }
+
+    private static Set<String> list(CommandLine options, String option) throws CommandException {
+        if (!options.hasOption(option)) {
+            return Set.of();
+        }
+        Set<String> items = Stream.of(options.getOptionValue(option).split(",", -1))
+                .map(String::strip)
+                .collect(Collectors.toSet());
+        if (items.contains("")) {
+            throw CommandException.usage("--" + option + " has an empty name");
+        }
+        return items;
+    }
+
+    private static Set<Risk.Kind> ignored(CommandLine options) throws CommandException {
+        Set<Risk.Kind> kinds = EnumSet.noneOf(Risk.Kind.class);
+        for (String name : list(options, IGNORE)) {
+            kinds.add(Stream.of(Risk.Kind.values())
+                    .filter(kind -> Records.word(kind).equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> CommandException.usage("--ignore " + LogText.quoted(name)
+                            + " is invalid: use some of "
+                            + Stream.of(Risk.Kind.values()).map(Records::word).collect(Collectors.joining(", ")))));
+        }
+        return kinds;
+    }
+
+    /** Reads the options as those of a viewer with discovery, which also has no clients and needs a login. */
+    private static ClusterConfig cluster(CommandLine options, Map<String, String> environment) throws CommandException {
+        Map<CommandLineSetting, String> settings = new RunOptions(options).settings();
+        if (settings.isEmpty()) {
+            throw CommandException.usage(
+                    "set --bootstrap-servers to a broker address, or --command-config to a client.properties");
+        }
+        settings.put(CommandLineSetting.MODE, Records.word(Mode.VIEWER));
+        settings.put(CommandLineSetting.DISCOVER, "true");
+        // It is never opened. Without it, the environment of a proxy could make the configuration invalid.
+        settings.put(CommandLineSetting.ADMIN_LISTEN, "127.0.0.1:9190");
+        try {
+            return new ConfigLoader(RunOptions.home(), environment, true)
+                    .fromOptions(settings)
+                    .clusters()
+                    .get(0);
+        } catch (InvalidConfigException e) {
+            throw CommandException.usage("the configuration is invalid:\n" + String.join("\n", e.errors()));
+        }
+    }
+
+    private ClusterAudit audit(ClusterConfig cluster, Set<String> wanted) throws CommandException {
+        int maxResponseBytes =
+                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / RESPONSE_DIVISOR);
+        try (ProgressLine progress = progress();
+                Brokers brokers = new BrokerClientConnector(cluster.access()).open(maxResponseBytes);
+                AdminConnection connection = new AdminConnection(cluster.name(), ModelClock.SYSTEM::nanoTime)) {
+            connection.configure(Optional.of(cluster.access()));
+            return ClusterAudit.run(brokers, new AdminQueries(connection), wanted, ModelClock.SYSTEM, progress::show);
+        } catch (IOException | KafkaException e) {
+            throw CommandException.failure("cannot audit the cluster: " + explain(cluster, e));
+        }
+    }
+
+    /** Kafka's clients do not tell which step of a connection fails. The messages of a login may contain secrets. */
+    private static String explain(ClusterConfig cluster, Exception failure) {
+        try {
+            return new Doctor(cluster, Mode.VIEWER)
+                    .whyNoAccess()
+                    .map(Finding::sentences)
+                    .orElse("the brokers have not answered ("
+                            + failure.getClass().getSimpleName()
+                            + "). Try again, or raise -Xmx in TOPOXY_JVM_OPTS if the cluster is very large.");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "interrupted";
+        }
+    }
+
+    private static String json(AuditReport report) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            Records.write(report, out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toString(StandardCharsets.UTF_8);
+    }
+}

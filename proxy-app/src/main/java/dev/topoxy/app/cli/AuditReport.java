@@ -1,0 +1,133 @@
+package dev.topoxy.app.cli;
+
+import dev.topoxy.app.api.NotCheckedEntry;
+import dev.topoxy.app.api.RiskEntry;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.cluster.ClusterAudit;
+import dev.topoxy.filters.cluster.ClusterAudit.Audited;
+import dev.topoxy.filters.risk.NotChecked.Cause;
+import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.risk.RiskReport;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of {@code topoxy audit}, and its JSON.
+ *
+ * @param losesData whether any application has a risk of losing data
+ * @param complete false if a right or an answer of the brokers was missing
+ * @param gaps why applications or their topics may be missing, each with its fix
+ * @param applications worst first
+ */
+record AuditReport(Instant time, boolean losesData, boolean complete, List<String> gaps, List<Entry> applications) {
+
+    private static final String UNANSWERED = "The brokers have not returned the offsets of all partitions.";
+
+    /** Applications with the worst risk come first, and then those with the most lag. */
+    private static final Comparator<Audited> WORST_FIRST = Comparator.comparingInt(AuditReport::rank)
+            .thenComparing(each -> leastLag(each.application().offsets()), Comparator.reverseOrder())
+            .thenComparing(each -> each.application().name());
+
+    /**
+     * One application.
+     *
+     * @param instances 0 if it has stopped
+     * @param lag the records that wait; absent if that is unknown in any partition
+     * @param whyLagUnknown present if the lag is absent
+     * @param complete false if a right or an answer of the brokers was missing
+     */
+    record Entry(
+            String application,
+            @Nullable String protocol,
+            int instances,
+            int partitions,
+            @Nullable Long lag,
+            long lagAtLeast,
+            @Nullable String whyLagUnknown,
+            boolean complete,
+            List<RiskEntry> risks,
+            List<NotCheckedEntry> notChecked) {
+
+        private static Entry of(Audited audited) {
+            Application application = audited.application();
+            GroupOffsets offsets = application.offsets();
+            RiskReport report = audited.risks();
+            boolean isAnswered =
+                    offsets.partitions().stream().allMatch(each -> each.log().isPresent());
+            boolean isChecked = report.notChecked().stream()
+                    .noneMatch(each -> each.cause() == Cause.DENIED || each.cause() == Cause.UNANSWERED);
+            return new Entry(
+                    application.name(),
+                    application.membership().protocol().map(Records::word).orElse(null),
+                    application.instances(),
+                    offsets.partitions().size(),
+                    offsets.lag().isPresent() ? offsets.lag().getAsLong() : null,
+                    leastLag(offsets),
+                    offsets.lag().isPresent() ? null : whyLagUnknown(offsets, isAnswered),
+                    isAnswered && isChecked && !offsets.incomplete(),
+                    report.risks().stream().map(RiskEntry::of).toList(),
+                    report.notChecked().stream().map(NotCheckedEntry::of).toList());
+        }
+
+        private static String whyLagUnknown(GroupOffsets offsets, boolean isAnswered) {
+            return isAnswered || offsets.incomplete()
+                    ? offsets.whyUnknown()
+                            .orElse("The brokers do not show which topics it reads, or these do not exist.")
+                    : UNANSWERED;
+        }
+
+        boolean mayLoseData() {
+            return risks.stream().anyMatch(RiskEntry::losesData);
+        }
+    }
+
+    static AuditReport of(ClusterAudit audit, Set<Risk.Kind> ignored, Instant time) {
+        List<Entry> entries = audit.applications().stream()
+                .map(each -> new Audited(each.application(), each.risks().without(ignored::contains)))
+                .sorted(WORST_FIRST)
+                .map(Entry::of)
+                .toList();
+        return new AuditReport(
+                time,
+                entries.stream().anyMatch(Entry::mayLoseData),
+                audit.gaps().isEmpty() && entries.stream().allMatch(Entry::complete),
+                audit.gaps(),
+                entries);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The kinds are declared worst first.
+    private static int rank(Audited audited) {
+        return audited.risks().risks().stream()
+                .mapToInt(risk -> risk.kind().ordinal())
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private static long leastLag(GroupOffsets offsets) {
+        return offsets.partitions().stream()
+                .mapToLong(PartitionOffsets::leastLag)
+                .sum();
+    }
+
+    /** Returns the verdict as one clause. */
+    String verdict() {
+        long atRisk = applications.stream().filter(Entry::mayLoseData).count();
+        String all = HumanReadable.plural(applications.size(), "application");
+        if (losesData) {
+            return atRisk + " of " + all + " may lose data" + (complete ? "" : ", and the audit is incomplete");
+        }
+        if (!complete) {
+            return "the audit is incomplete, because a right or an answer of the brokers is missing";
+        }
+        return applications.isEmpty()
+                ? "the cluster has no Streams applications"
+                : "found no risk of losing data in " + all;
+    }
+}

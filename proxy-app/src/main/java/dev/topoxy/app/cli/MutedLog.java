@@ -1,0 +1,29 @@
+package dev.topoxy.app.cli;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the log off the screen while a command uses Kafka's clients, unless the user has asked for it. */
+final class MutedLog {
+
+    private final Map<Logger, Level> levels = new HashMap<>();
+
+    MutedLog(Map<String, String> environment) {
+        if (!environment.containsKey("TOPOXY_LOG_LEVEL")) {
+            Stream.of("org.apache.kafka", Logger.ROOT_LOGGER_NAME)
+                    .map(LoggerFactory::getLogger)
+                    .filter(Logger.class::isInstance)
+                    .map(Logger.class::cast)
+                    .forEach(logger -> levels.put(logger, logger.getEffectiveLevel()));
+        }
+        levels.keySet().forEach(logger -> logger.setLevel(Level.OFF));
+    }
+
+    void restore() {
+        levels.forEach(Logger::setLevel);
+    }
+}

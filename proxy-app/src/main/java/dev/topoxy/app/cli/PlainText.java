@@ -1,0 +1,65 @@
+package dev.topoxy.app.cli;
+
+import dev.topoxy.app.api.RiskEntry;
+import dev.topoxy.filters.application.HumanReadable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** A text for a terminal or a ticket. The names in it cannot control the terminal, or pass for a command. */
+final class PlainText {
+
+    static final String INDENT = "  ";
+
+    private static final int WIDTH = 100;
+    private static final Pattern PROMPT = Pattern.compile("^([\\s\\p{Z}]*)\\$");
+
+    private final List<String> lines = new ArrayList<>();
+
+    /** Adds a line that is not wrapped. It must not start with text from a client. */
+    void add(String line) {
+        lines.add(line);
+    }
+
+    /** Adds a text in lines of limited width, unless it is empty. */
+    void paragraph(String indent, String text) {
+        if (!text.isEmpty()) {
+            Terminal.wrapped(indent, text, WIDTH).forEach(this::addWithoutPrompt);
+        }
+    }
+
+    /** Adds any line. Only commands may start with a prompt, and a text may come from a store that others can write to. */
+    void addWithoutPrompt(String line) {
+        lines.add(PROMPT.matcher(line.replace('\n', ' ')).replaceFirst("$1\\\\\\$"));
+    }
+
+    void risk(String indent, RiskEntry risk) {
+        add(indent + (risk.losesData() ? "Risk of data loss: " : "Risk: ") + risk.title());
+        paragraph(indent + INDENT, risk.text());
+        String command = risk.command();
+        if (command != null && !command.isEmpty()) {
+            add(indent + INDENT + "$ " + command);
+        }
+        add(indent + INDENT + "See docs/risks.md#" + risk.kind());
+    }
+
+    /**
+     * Adds why some kinds of risks were not checked.
+     *
+     * @param places the topics or applications that this concerns; may be empty
+     */
+    void notChecked(String reason, List<String> kinds, List<String> places) {
+        paragraph(INDENT, reason);
+        paragraph(
+                INDENT + INDENT,
+                String.join(", ", kinds) + (places.isEmpty() ? "" : " in " + HumanReadable.names(places)));
+    }
+
+    @Override
+    public String toString() {
+        return lines.stream()
+                .map(line -> Terminal.printable(line).replace('\n', ' ').stripTrailing() + "\n")
+                .collect(Collectors.joining());
+    }
+}
