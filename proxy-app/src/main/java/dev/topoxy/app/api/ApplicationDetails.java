@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.TaskTime;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.description.store.DescriptionVersion;
@@ -15,6 +16,7 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
 import dev.topoxy.filters.version.UsedNames;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param notChecked the kinds of risks that may be missing from the summary
  * @param storeNames all known state stores, also those whose size is not reported
+ * @param whyNoResults why windows may emit nothing, although nothing is wrong
  * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
  */
 public record ApplicationDetails(
@@ -42,6 +45,8 @@ public record ApplicationDetails(
         List<StoreSize> stores,
         List<String> storeNames,
         List<TaskState> taskStates,
+        @JsonInclude(Include.NON_EMPTY) List<TaskStreamTime> streamTimes,
+        @Nullable String whyNoResults,
         List<MemberDetails> members,
         List<RebalanceEntry> rebalances,
         @Nullable Instant nextProbe,
@@ -51,6 +56,7 @@ public record ApplicationDetails(
     static ApplicationDetails of(Applications cluster, Application application, Instant time, List<String> shortages) {
         String name = application.name();
         Optional<UsedNames> names = new SummaryReader(cluster.groups()).read(name);
+        List<TaskTime> times = TaskTime.all(application);
         return new ApplicationDetails(
                 time,
                 ApplicationSummary.of(cluster, application),
@@ -64,6 +70,8 @@ public record ApplicationDetails(
                 StoreSize.all(application),
                 names.map(UsedNames::stores).orElse(List.of()),
                 TaskState.all(application, cluster.problems(name)),
+                times.stream().map(TaskStreamTime::of).toList(),
+                TaskTime.whyNoResults(application, times).orElse(null),
                 MemberDetails.all(application),
                 application.membership().rebalances().stream()
                         .map(each -> RebalanceEntry.of(application, each))
@@ -74,6 +82,20 @@ public record ApplicationDetails(
                         .map(each -> NewVersion.of(cluster, application, each))
                         .orElse(null),
                 shortages);
+    }
+
+    /**
+     * The stream time of a task at its last commit.
+     *
+     * @param task its id, or the name of its partition if it is unknown which subtopology reads the topic
+     * @param since when that time was first committed
+     */
+    public record TaskStreamTime(String task, Instant streamTime, Instant since, String state) {
+
+        static TaskStreamTime of(TaskTime task) {
+            return new TaskStreamTime(
+                    task.task(), task.time(), task.since().truncatedTo(ChronoUnit.SECONDS), Records.word(task.state()));
+        }
     }
 
     record NodeLoad(

@@ -3,6 +3,7 @@ package dev.topoxy.app.cli;
 import static dev.topoxy.app.cli.PlainText.INDENT;
 
 import dev.topoxy.app.api.ApplicationDetails;
+import dev.topoxy.app.api.ApplicationDetails.TaskStreamTime;
 import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.UnknownLag;
@@ -70,6 +71,7 @@ final class Explanation {
             text.risks(known);
             text.members(known.members());
             text.lag(known);
+            text.streamTimes(known);
         });
         text.events();
         return text.lines.toString();
@@ -230,6 +232,27 @@ final class Explanation {
         return (estimates.contains("lag") ? "about " : "")
                 + HumanReadable.plural(records, "record")
                 + (millis == null || millis == 0 ? "" : ", " + HumanReadable.duration(Duration.ofMillis(millis)));
+    }
+
+    /** Lists the tasks whose stream time is not current first. */
+    private void streamTimes(ApplicationDetails details) {
+        List<TaskStreamTime> tasks = details.streamTimes();
+        if (tasks.isEmpty()) {
+            return;
+        }
+        lines.add("");
+        lines.add("Stream time: "
+                + counts(tasks.stream()
+                        .collect(Collectors.groupingBy(TaskStreamTime::state, TreeMap::new, Collectors.counting()))));
+        paragraph(INDENT, Objects.toString(details.whyNoResults(), ""));
+        tasks.stream()
+                .sorted(Comparator.comparing(
+                                (TaskStreamTime task) -> !task.state().equals("ahead"))
+                        .thenComparing(task -> task.state().equals("current")))
+                .limit(MAX_LISTED)
+                .forEach(task -> lines.add(INDENT + "task " + task.task()
+                        + (task.state().equals("current") ? "" : " (" + task.state() + ")") + ": "
+                        + time(task.streamTime())));
     }
 
     private void events() {

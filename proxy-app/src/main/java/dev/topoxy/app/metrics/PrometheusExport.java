@@ -2,6 +2,7 @@ package dev.topoxy.app.metrics;
 
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.TaskTime;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
@@ -20,10 +21,12 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Writes the live metrics of applications in the Prometheus text format. Values are summed over members and tasks, so
- * that a rebalance does not create new time series. Writes one group at a time, so that the memory does not depend on
+ * that a rebalance does not create new time series. Only stream time is by task. Writes one group at a time, so that the memory does not depend on
  * the number of groups. Exports only what clients have reported to this proxy, and the partitions that it answers for,
  * so that Prometheus can add up all proxies. Only problems are those of whole applications.
  */
@@ -78,6 +81,10 @@ public final class PrometheusExport {
                 "input_records_per_second",
                 "Average rate at which the application commits the records of a topic.",
                 byTopic(GroupOffsets::consumedPerSecond)),
+        STREAM_TIME(
+                "stream_time_seconds",
+                "Highest timestamp that a task had processed at its last commit, in seconds since the epoch.",
+                Family::streamTimes),
         LATENCY(
                 "latency_seconds",
                 "Longest time from the timestamp of a record until a node has processed it, during the last minute.",
@@ -137,6 +144,21 @@ public final class PrometheusExport {
                     ? sum(ApplicationMetrics::lags, lag -> label("topic", lag.topic()), lag -> lag.records())
                     : byTopic(offsets -> offsets.lag().stream().asDoubleStream().findFirst());
             return source.of(cluster, group);
+        }
+
+        /** The proxy that answers for the first partition of a task exports its time. */
+        private static Map<String, Double> streamTimes(Applications cluster, String group) {
+            Set<TopicPartition> here = cluster.offsetsHere(group).partitions().stream()
+                    .map(PartitionOffsets::name)
+                    .collect(Collectors.toSet());
+            Map<String, Double> values = new TreeMap<>();
+            if (!here.isEmpty()) {
+                cluster.find(group).map(TaskTime::all).orElse(List.of()).stream()
+                        .filter(task -> here.contains(task.partitions().get(0)))
+                        .forEach(task -> values.put(
+                                label("task", task.task()), task.time().toEpochMilli() / MILLIS_PER_SECOND));
+            }
+            return values;
         }
 
         private static Map<String, Double> problems(Applications cluster, String group) {

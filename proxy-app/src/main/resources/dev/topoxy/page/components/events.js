@@ -8,7 +8,7 @@ import {Sentence} from './text.js';
 
 const REFRESH_MS = 5000;
 const ICONS = {joined: 'plus', left: 'minus', timed_out: 'close', rebalance: 'swap', error: 'bolt',
-  reset: 'swap', version: 'application'};
+  reset: 'swap', repeat: 'swap', version: 'application'};
 
 /** Loads the last minutes of the timeline of an application, and keeps them up to date. */
 export function useTimeline(cluster, application, minutes) {

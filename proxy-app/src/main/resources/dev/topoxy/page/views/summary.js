@@ -9,6 +9,7 @@ import {Icon} from '../components/icons.js';
 import {LagChart} from '../components/lag-chart.js';
 import {Main} from '../components/main.js';
 import {Risks} from '../components/risks.js';
+import {StreamTimes} from '../components/stream-times.js';
 import {Name, Sentence} from '../components/text.js';
 import {Topics} from '../components/topics.js';
 
@@ -107,6 +108,7 @@ export function Summary({cluster, app}) {
         </${Panel}>
         <${Outputs} app=${app} cluster=${cluster} />
         <${Stores} app=${app} cluster=${cluster} />
+        ${app.streamTimes !== undefined && html`<${Panel} title="Stream time"><${StreamTimes} app=${app} /></${Panel}>`}
       </div>
     </${Main}>`;
 }

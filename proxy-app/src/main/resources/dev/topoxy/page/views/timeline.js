@@ -11,7 +11,7 @@ const RANGES = new Map([['1', '1 h'], ['6', '6 h'], ['24', '24 h']]);
 const FILTERS = new Map([
   ['problems', {label: 'Problems', types: ['problem']}],
   ['errors', {label: 'Errors', types: ['error']}],
-  ['members', {label: 'Members', types: ['joined', 'left', 'timed_out', 'rebalance']}],
+  ['members', {label: 'Members', types: ['joined', 'left', 'timed_out', 'rebalance', 'repeat']}],
   ['versions', {label: 'Versions', types: ['version', 'deployment', 'reset']}],
 ]);
 

@@ -16,6 +16,7 @@ public enum HeapPart {
     EARLY_FETCHES("offsets", 12),
 
     PROGRESS("groups", 17, Loss.EVIDENCE, "Blocked partitions may go unnoticed"),
+    LEDGERS("progress", 25, Loss.OWN_GROUPS, "Skipped and repeated records of some applications may go unnoticed"),
     RESTARTS("groups", 4, Loss.EVIDENCE, "Restarts may be missing"),
     SUMMARIES("groups", 26, Loss.EVIDENCE, "What other proxies have seen may be missing"),
     PLAIN_CONSUMERS("groups", 5, Loss.OWN_GROUPS, "Members of plain consumer groups may be missing"),

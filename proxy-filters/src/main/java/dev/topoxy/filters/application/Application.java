@@ -50,6 +50,7 @@ import java.util.stream.Stream;
  * @param deployment new version with a changed topology that waits or has failed
  * @param topology what was seen of its topology, if its clients push no description
  * @param offsets progress in the partitions that it reads
+ * @param ledger how far it has got in its inputs and changelogs, and where that has broken
  * @param errors what brokers have told its clients
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
  * @param norm what its operator has declared normal
@@ -65,6 +66,7 @@ public record Application(
         TopologyState topology,
 
         GroupOffsets offsets,
+        Ledger ledger,
         MemberHistory memberHistory,
         TopicUse topicUse,
         GroupErrors errors,
@@ -352,6 +354,7 @@ public record Application(
         private Optional<Deployment> deployment = Optional.empty();
         private TopologyState topology = TopologyState.NONE;
         private GroupOffsets offsets = GroupOffsets.NONE;
+        private Ledger ledger = Ledger.EMPTY;
         private MemberHistory memberHistory = MemberHistory.NONE;
         private TopicUse topicUse = TopicUse.NONE;
         private GroupErrors errors = GroupErrors.NONE;
@@ -399,6 +402,11 @@ public record Application(
             return this;
         }
 
+        public Builder ledger(Ledger ledger) {
+            this.ledger = ledger;
+            return this;
+        }
+
         public Builder memberHistory(MemberHistory memberHistory) {
             this.memberHistory = memberHistory;
             return this;
@@ -435,6 +443,7 @@ public record Application(
                     deployment,
                     topology,
                     offsets,
+                    ledger,
                     memberHistory,
                     topicUse,
                     errors,

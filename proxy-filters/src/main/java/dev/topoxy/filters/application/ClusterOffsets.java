@@ -1,6 +1,7 @@
 package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
@@ -40,6 +41,7 @@ public final class ClusterOffsets {
     private final Shared<GroupFacts> shared;
     private final Shared<GroupOffsets> sharedByOlder;
     private final BoundedMap<String, GroupProgress> progress;
+    private final Ledgers ledgers;
     private final StoppedGroupRecall recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
@@ -57,6 +59,7 @@ public final class ClusterOffsets {
         this.traffic = traffic;
         this.mode = mode;
         this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
+        this.ledgers = new Ledgers(share.part(HeapPart.LEDGERS), clock);
         this.recall = new StoppedGroupRecall(tracker, fleet, mode, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));
@@ -66,6 +69,10 @@ public final class ClusterOffsets {
                 shared,
                 group -> Optional.of(here(group))
                         .filter(offsets -> !offsets.partitions().isEmpty()));
+    }
+
+    public Ledgers ledgers() {
+        return ledgers;
     }
 
     /** Returns the groups of which this proxy itself has seen offsets. */
@@ -175,6 +182,7 @@ public final class ClusterOffsets {
         } else if (last == null || next.size() != before) {
             progress.put(known.name(), next);
         }
+        ledgers.update(group, result.offsets());
         return result;
     }
 
@@ -201,6 +209,7 @@ public final class ClusterOffsets {
 
     /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
     public void askBrokers() {
+        tracker.takeToolDeletions(ledgers::deletedByTool);
         Map<String, OffsetQuestions> open = questions;
         questions = new HashMap<>();
         feature.tick(group -> !fleet.membership(group).members().isEmpty(), open);

@@ -130,6 +130,24 @@ final class GroupSituation {
                 .map(Request::at);
     }
 
+    /** Returns whether the committed offset of a partition comes from a reader that uses a proxy. */
+    boolean isCommitOfReader(PartitionFacts partition) {
+        return isPresentCommit(partition, lastCommitOfReader(partition));
+    }
+
+    /** Returns whether the committed offset of a partition comes from a tool that uses a proxy. */
+    boolean isCommitOfTool(PartitionFacts partition) {
+        return !isCommitOfReader(partition)
+                && isPresentCommit(partition, partition.committer().map(Request::at));
+    }
+
+    private static boolean isPresentCommit(PartitionFacts partition, Optional<Instant> sentAt) {
+        return partition
+                .commit()
+                .flatMap(commit -> sentAt.filter(time -> !time.isBefore(commit.since())))
+                .isPresent();
+    }
+
     /** Returns the last time at which the group fetched, committed or looked up a partition through a proxy. */
     long readAt(PartitionFacts partition) {
         return Stream.concat(partition.lastClient().map(Request::at).stream(), lastCommitOfReader(partition).stream())

@@ -8,7 +8,6 @@ import dev.topoxy.filters.application.PartitionProgress.Move;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.PartitionFacts.Log;
-import dev.topoxy.filters.offset.PartitionFacts.Loss;
 import dev.topoxy.filters.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
@@ -177,7 +176,7 @@ final class PartitionAssessment {
                                 : Optional.empty())
                 .openTransaction(
                         facts.log().filter(any -> state == PartitionState.HELD).map(this::openTransaction))
-                .loss(progress.gap().map(gap -> new Loss(gap.from(), gap.to(), now.toInstant(gap.noticedAt()))))
+                .loss(facts.loss())
                 .build();
     }
 

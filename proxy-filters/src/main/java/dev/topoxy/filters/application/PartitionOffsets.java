@@ -31,6 +31,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param timeliness whether the records wait for longer than is normal for their topic
  * @param blockage present if the partition is blocked
  * @param openTransaction present if it is held
+ * @param loss only for older proxies; see {@link Ledger}
  */
 public record PartitionOffsets(
         String topic,

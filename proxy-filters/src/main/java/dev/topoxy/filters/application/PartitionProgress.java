@@ -2,7 +2,6 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.offset.OffsetCurve;
 import dev.topoxy.filters.offset.PartitionFacts;
-import dev.topoxy.filters.offset.PartitionFacts.Request;
 import dev.topoxy.filters.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
+
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,6 @@ final class PartitionProgress {
 
     private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
     private @Nullable UsualDuration transactions;
-    private @Nullable Gap gap;
 
     /** What can hold for a partition for some time. */
     enum Condition {
@@ -74,9 +72,6 @@ final class PartitionProgress {
         /** A transaction has included an offset, and no proxy has seen what became of it. */
         COMMIT_UNDECIDED
     }
-
-    /** Offsets that were deleted before the group had read them. */
-    record Gap(long from, long to, long noticedAt) {}
 
     PartitionProgress() {
         // The ends reach back to the oldest waiting record, and tell its age.
@@ -106,7 +101,7 @@ final class PartitionProgress {
         copy.changedElsewhereAt = changedElsewhereAt;
         copy.since.putAll(since);
         copy.transactions = transactions == null ? null : transactions.copy();
-        copy.gap = gap;
+
         return copy;
     }
 
@@ -119,7 +114,7 @@ final class PartitionProgress {
         memberId = partition.memberId();
         isMemberGuessed = partition.isGuessed();
         readAt = partition.readAt();
-        noteLoss(partition.facts(), position, group);
+
         Move move = position.processedTo() == processedTo ? Move.NONE : moveTo(partition, position, group);
         skipUnreadable(partition.facts(), position, move);
         return move;
@@ -129,11 +124,8 @@ final class PartitionProgress {
         PartitionFacts facts = partition.facts();
         Optional<Instant> committed =
                 facts.commit().map(PartitionFacts.Commit::since).filter(any -> position.isCommit());
-        Predicate<Instant> isThatCommit =
-                time -> committed.filter(first -> !time.isBefore(first)).isPresent();
-        boolean byReader = group.lastCommitOfReader(facts).filter(isThatCommit).isPresent();
-        boolean byTool = !byReader
-                && facts.committer().map(Request::at).filter(isThatCommit).isPresent();
+        boolean byReader = position.isCommit() && group.isCommitOfReader(facts);
+        boolean byTool = position.isCommit() && group.isCommitOfTool(facts);
         boolean isForward = position.processedTo() > processedTo;
         // One change without a reader can be a reset. From the second one on, somebody reads.
         boolean isRead = position.isCommit()
@@ -171,28 +163,6 @@ final class PartitionProgress {
             measureAnew();
         }
         offset = processedTo < 0 ? -1 : position.skipEmpty(Math.max(from, start));
-    }
-
-    private void noteLoss(PartitionFacts facts, Position position, GroupSituation group) {
-        facts.loss()
-                .ifPresent(loss -> lost(
-                        loss.from() == processedTo ? Math.max(offset, loss.from()) : loss.from(),
-                        loss.to(),
-                        group.now().toMillis(loss.noticedAt())));
-        if (position.isCommit() && !isReadElsewhere()) {
-            long fetchedTo = facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L);
-            facts.log()
-                    .ifPresent(log -> lost(
-                            Math.max(position.processedTo(), fetchedTo),
-                            log.start().orElse(-1),
-                            group.now().toMillis(log.knownAt())));
-        }
-    }
-
-    private void lost(long from, long to, long time) {
-        if (to - from > Position.LIKELY_MARKERS && (gap == null || to > gap.to)) {
-            gap = new Gap(gap != null && from <= gap.to ? Math.min(gap.from, from) : from, to, time);
-        }
     }
 
     /** Forgets the rate of the group, which says nothing about another member or offset. */
@@ -333,9 +303,5 @@ final class PartitionProgress {
     /** Returns how long the long transactions in this partition usually take. */
     Duration usualTransaction() {
         return transactions == null ? Duration.ZERO : transactions.usual();
-    }
-
-    Optional<Gap> gap() {
-        return Optional.ofNullable(gap);
     }
 }

@@ -37,6 +37,13 @@ public enum Patience {
     USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
     DELAY_KEPT(Duration.ofHours(6), "The shortest delay of a topic remains its usual one, at least."),
 
+    RESET(
+            Duration.ofSeconds(15),
+            "Lost offsets or a new changelog are a problem, unless the other follows as in a reset."),
+    FUTURE(Duration.ofMinutes(1), "A stream time that jumps this far ahead of the clock is a problem."),
+    STREAM_TIME(
+            Duration.ofMinutes(1), "A stream time stands or trails. Two commit intervals count if they are longer."),
+
     // Errors.
     ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
     TRANSIENT(

@@ -6,6 +6,7 @@ import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.PartitionFacts.Log;
 import dev.topoxy.filters.offset.PartitionFacts.Request;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the offsets of proxies up to a961ad97, which share their conclusions instead of facts. */
@@ -23,6 +24,7 @@ final class ReleasedOffsets {
                         .map(ReleasedOffsets::factsOf)
                         .toList(),
                 shared.outputs(),
+                List.of(),
                 shared.partitions().stream()
                         .flatMap(each -> each.log().stream())
                         .anyMatch(log -> log.lastStable().isPresent()),

@@ -6,6 +6,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.LagHistories;
+import dev.topoxy.filters.application.Ledger;
 import dev.topoxy.filters.application.MemberLog;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
@@ -194,6 +195,8 @@ final class Snapshots {
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 
-        return builder.offsets(partitions.apply(known, polled)).build();
+        return builder.offsets(partitions.apply(known, polled))
+                .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY))
+                .build();
     }
 }

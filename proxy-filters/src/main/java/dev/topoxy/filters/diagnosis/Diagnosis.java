@@ -25,6 +25,9 @@ public final class Diagnosis {
             TransactionDiagnosis::of,
             // Records wait.
             LagDiagnosis::of,
+            // Records are lost, or count twice.
+            LossDiagnosis::of,
+            StreamTimeDiagnosis::of,
             // Something repeats.
             RepetitionDiagnosis::of,
             // Clients report trouble.

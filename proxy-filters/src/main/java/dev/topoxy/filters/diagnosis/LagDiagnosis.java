@@ -13,7 +13,6 @@ import dev.topoxy.filters.application.PartitionState;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Member;
-import dev.topoxy.filters.offset.PartitionFacts.Loss;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds, from offsets, partitions whose records wait too long in a running application, and records that it has lost. */
+/** Finds, from offsets, partitions whose records wait too long in a running application. */
 final class LagDiagnosis {
 
     /** The subject of a problem with blocked partitions. */
@@ -51,7 +50,6 @@ final class LagDiagnosis {
     /** Returns the problems in no particular order. */
     static List<Problem> of(Application application) {
         LagDiagnosis diagnosis = new LagDiagnosis(application);
-        diagnosis.findLosses();
         if (application.hasLiveReaders()) {
             diagnosis.findSilentMembers();
             diagnosis.findOpenTransactions();
@@ -68,52 +66,8 @@ final class LagDiagnosis {
                 .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
     }
 
-    private void findLosses() {
-        Instant recently = application.time().minus(Patience.LOSS_SHOWN.duration());
-        grouped(
-                        each -> each.loss()
-                                .map(Loss::noticedAt)
-                                .filter(recently::isBefore)
-                                .isPresent(),
-                        PartitionOffsets::topic)
-                .forEach(this::addLoss);
-    }
-
-    private void addLoss(String topic, List<PartitionOffsets> partitions) {
-        Instant noticed = partitions.stream()
-                .flatMap(each -> each.loss().stream())
-                .map(Loss::noticedAt)
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-        boolean hasCaughtUp = Diagnosis.isWorking(application)
-                && partitions.stream()
-                        .allMatch(each -> each.backlog()
-                                .filter(backlog -> backlog.overdue() == 0)
-                                .isPresent());
-        if (hasCaughtUp && Patience.EVENT_SHOWN.hasPassed(noticed, application.time())) {
-            return;
-        }
-        long records = partitions.stream()
-                .flatMap(each -> each.loss().stream())
-                .mapToLong(loss -> loss.to() - loss.from())
-                .sum();
-        PartitionOffsets first = partitions.get(0);
-        Loss loss = first.loss().orElseThrow();
-        problems.add(locate(
-                Problem.of(
-                        Kind.RECORDS_LOST,
-                        topic,
-                        "About " + HumanReadable.plural(records, "record") + " of " + topic
-                                + " were deleted before they were read",
-                        "Partition " + first.partition() + " lost the offsets " + loss.from() + " to " + (loss.to() - 1)
-                                + others(partitions) + ". Retention or a tool has removed them. Produce them again if"
-                                + " you need them, and make retention.ms longer than the application is ever behind.",
-                        noticed),
-                first,
-                loss.from()));
-    }
-
-    private static String others(List<PartitionOffsets> partitions) {
+    /** Returns a clause about all but the first of some partitions, or nothing if there is only one. */
+    static String others(List<?> partitions) {
         int more = partitions.size() - 1;
         return more == 0
                 ? ""

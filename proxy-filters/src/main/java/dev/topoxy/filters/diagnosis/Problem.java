@@ -95,8 +95,13 @@ public record Problem(
         FALLING_BEHIND(Role.SYMPTOM, Severity.CRITICAL),
 
         // The application runs.
-        /** Records were deleted before the application read them. */
+        /** Records were deleted or skipped before the application read them. */
         RECORDS_LOST(Role.INDEPENDENT, Severity.CRITICAL),
+        /** A changelog no longer has what was written to it. */
+        CHANGELOG_LOST(Role.INDEPENDENT, Severity.CRITICAL),
+        /** Records that had been committed are processed again, and nobody asked for that. */
+        RECORDS_REPEATED(Role.INDEPENDENT, Severity.CRITICAL),
+        STREAM_TIME_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
         DEPLOYMENT_REFUSED(Role.INDEPENDENT, Severity.CRITICAL),
         /** A new version has left state behind. */
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
@@ -148,7 +153,7 @@ public record Problem(
 
         /** Returns whether such a problem happens at one moment. It is reported once, and has no recovery. */
         boolean isEvent() {
-            return this == RECORDS_LOST || this == THREAD_DIED;
+            return this == RECORDS_LOST || this == CHANGELOG_LOST || this == RECORDS_REPEATED || this == THREAD_DIED;
         }
 
         /** Returns whether such a problem can come and go while its cause stays. A stop is over for certain. */

@@ -22,6 +22,10 @@ public enum ShellCommand {
             "kafka-console-consumer.sh",
             "--topic {topic} --partition {number} --offset {number} --max-messages {number}"
                     + " --property print.offset=true --property print.key=true"),
+    SHOW_TIMESTAMPS(
+            "kafka-console-consumer.sh",
+            "--topic {topic} --partition {number} --offset {number} --max-messages {number}"
+                    + " --property print.timestamp=true --property print.offset=true --property print.value=false"),
     ALLOW_TOPIC("kafka-acls.sh", "--add --allow-principal {principal} --operation {operation} --topic {topic}"),
     ALLOW_GROUP("kafka-acls.sh", "--add --allow-principal {principal} --operation Read --group {name}"),
     ALLOW_INTERNAL_TOPICS(

@@ -255,7 +255,9 @@ final class FetchObserver implements FieldObserver {
                 group.readsCommitted(readsCommitted(exchange));
                 partition.endsAt(
                         exchange.number(END), readsCommitted(exchange) ? exchange.number(LAST_STABLE) : -1, now);
-                partition.served(exchange.has(START) ? exchange.number(START) : -1, now);
+                if (partition.served(exchange.has(START) ? exchange.number(START) : -1, now)) {
+                    group.markGrown();
+                }
             }
         }
         batches = batches == null ? new BatchHeaders(this::batch) : batches;
@@ -299,6 +301,8 @@ final class FetchObserver implements FieldObserver {
             synchronized (group) {
                 long from = offset < 0 ? partition.readableEnd() : offset;
                 group.fetch(partition, from, connection.client().id(), session, now);
+                // That is no beginning, because the missed offset may lie anywhere in the batch.
+                partition.fetch().served();
             }
         }
         lacksOffset = false;

@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param proxy a random number that identifies the proxy
  * @param outputs the partitions that the group has written to recently
+ * @param trails where it has recently begun to read or restore, and how far it has got
  * @param readsCommitted whether its consumers skip open and aborted transactions
  * @param hasHadMembers false for consumers that assign their partitions themselves
  * @param members what the brokers last said about its members
@@ -25,6 +26,7 @@ public record GroupFacts(
         long proxy,
         List<PartitionFacts> partitions,
         List<Output> outputs,
+        List<Trail> trails,
         boolean readsCommitted,
         boolean hasHadMembers,
         Optional<Members> members,
@@ -43,6 +45,7 @@ public record GroupFacts(
     public GroupFacts {
         partitions = List.copyOf(partitions);
         outputs = List.copyOf(outputs);
+        trails = List.copyOf(trails);
     }
 
     /** Combines what several proxies have seen. Their order does not matter, and neither do repeats. */
@@ -51,7 +54,9 @@ public record GroupFacts(
                 Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
         Map<TopicPartition, List<PartitionFacts>> partitions = new TreeMap<>(byName);
         Map<TopicPartition, Output> outputs = new TreeMap<>(byName);
+        Map<TopicPartition, Trail> trails = new TreeMap<>(byName);
         for (GroupFacts part : parts) {
+            part.trails.forEach(each -> trails.merge(each.name(), each, Trail::and));
             part.partitions.forEach(each -> partitions
                     .computeIfAbsent(each.name(), first -> new ArrayList<>(1))
                     .add(each));
@@ -68,6 +73,7 @@ public record GroupFacts(
                                 : PartitionFacts.merge(each.getKey(), each.getValue()))
                         .toList(),
                 List.copyOf(outputs.values()),
+                List.copyOf(trails.values()),
                 parts.stream().anyMatch(GroupFacts::readsCommitted),
                 parts.stream().anyMatch(GroupFacts::hasHadMembers),
                 parts.stream()
@@ -85,6 +91,7 @@ public record GroupFacts(
                         .filter(each -> each.lastSeen().isAfter(time))
                         .toList(),
                 outputs,
+                trails,
                 readsCommitted,
                 hasHadMembers,
                 members,
@@ -95,6 +102,6 @@ public record GroupFacts(
     /** Returns what remains true when the proxy is gone. */
     public GroupFacts withoutProxy() {
         return new GroupFacts(
-                proxy, partitions, List.of(), readsCommitted, hasHadMembers, members, false, Optional.empty());
+                proxy, partitions, List.of(), trails, readsCommitted, hasHadMembers, members, false, Optional.empty());
     }
 }

@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.filters.offset.PendingCommits.Committer;
 import dev.topoxy.filters.offset.PendingCommits.Producer;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Traffic;
@@ -70,7 +71,7 @@ final class OffsetObservers {
         /** Tools list the offsets of whole clusters. */
         @Override
         public boolean isInterested() {
-            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer();
+            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || link.role() == ClientRole.ADMIN;
         }
 
         @Override
@@ -230,6 +231,10 @@ final class OffsetObservers {
         if (groupId == null) {
             return;
         }
+        if (link.role() == ClientRole.ADMIN) {
+            listChangelogs(groupId, ends, response);
+            return;
+        }
         long now = tracker.millis();
         tracker.changeIfKnown(
                 groupId,
@@ -243,6 +248,20 @@ final class OffsetObservers {
                                 partition.endsAt(each.offset(), -1, now);
                             }
                         })));
+    }
+
+    /** Kafka Streams asks for the ends of its changelogs before it assigns tasks, and before it restores them. */
+    private void listChangelogs(String groupId, Set<TopicPartition> ends, ListOffsetsResponseData response) {
+        long now = tracker.millis();
+        tracker.change(
+                groupId,
+                group -> response.topics().stream()
+                        .filter(topic -> InternalTopics.isChangelog(groupId, topic.name()))
+                        .forEach(topic -> topic.partitions().stream()
+                                .filter(each -> each.errorCode() == OK && each.offset() >= 0)
+                                .filter(each -> ends.contains(new TopicPartition(topic.name(), each.partitionIndex())))
+                                .forEach(each ->
+                                        group.restoresUntil(topic.name(), each.partitionIndex(), each.offset(), now))));
     }
 
     private static Set<TopicPartition> asked(ListOffsetsRequestData request, long timestamp) {
@@ -261,11 +280,15 @@ final class OffsetObservers {
                         .filter(each -> response.errorCode() == OK && each.errorCode() == OK)
                         .forEach(each -> deleted.add(new TopicPartition(topic.name(), each.partitionIndex()))));
         tracker.changeIfKnown(request.groupId(), group -> group.remove(deleted));
+        if (!deleted.isEmpty()) {
+            tracker.deletedByTool(request.groupId());
+        }
     }
 
     private void deleteGroups(DeleteGroupsRequestData request, DeleteGroupsResponseData response) {
-        response.results().stream()
-                .filter(each -> each.errorCode() == OK)
-                .forEach(each -> tracker.deleted(each.groupId()));
+        response.results().stream().filter(each -> each.errorCode() == OK).forEach(each -> {
+            tracker.deleted(each.groupId());
+            tracker.deletedByTool(each.groupId());
+        });
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,6 +40,7 @@ public final class OffsetTracker {
 
     private final BoundedMap<String, TrackedOffsets> groups;
     private final BoundedMap<String, Long> deletions;
+    private final BoundedMap<String, Long> toolDeletions;
     private final StoppedGroups stopped = new StoppedGroups();
     private final int maxPartitions;
     private final Supplier<Optional<String>> whyNoQueries;
@@ -57,6 +59,7 @@ public final class OffsetTracker {
             HeapShare share, Supplier<Optional<String>> whyNoQueries, LongSupplier nanoTime, InstantSource clock) {
         this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
         this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
+        this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         this.whyNoQueries = whyNoQueries;
         this.nanoTime = nanoTime;
@@ -79,7 +82,8 @@ public final class OffsetTracker {
 
     /** Returns the facts of a group that this proxy has not seen. */
     public GroupFacts nothingSeen() {
-        return new GroupFacts(id, List.of(), List.of(), false, false, Optional.empty(), false, whyNoQueries());
+        return new GroupFacts(
+                id, List.of(), List.of(), List.of(), false, false, Optional.empty(), false, whyNoQueries());
     }
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
@@ -156,6 +160,9 @@ public final class OffsetTracker {
                 if (partition != null) {
                     partition.commit().named(each, now);
                     reader.ifPresent(clientId -> group.lookedUp(partition, clientId, now));
+                    if (reader.isPresent() && each.offset() < 0) {
+                        partition.trail().foundNoCommit(now);
+                    }
                 }
             }
         });
@@ -165,6 +172,19 @@ public final class OffsetTracker {
     public void deleted(String groupId) {
         groups.remove(groupId);
         deletions.put(groupId, millis());
+    }
+
+    /** Records that a client has deleted committed offsets on purpose. */
+    void deletedByTool(String groupId) {
+        toolDeletions.put(groupId, millis());
+    }
+
+    /** Passes on the groups whose offsets a client has deleted since the last call, with the time. */
+    public void takeToolDeletions(BiConsumer<String, Instant> action) {
+        for (Map.Entry<String, Long> each : toolDeletions.entries()) {
+            toolDeletions.remove(each.getKey());
+            action.accept(each.getKey(), now().toInstant(each.getValue()));
+        }
     }
 
     /**

@@ -20,7 +20,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param committer the last commit that passed a proxy
  * @param offeredAt when a transaction last included an offset, unless it was seen to end
  * @param lookup the last request for the committed offset, which a consumer sends when it gets the partition
- * @param loss what was missing when a broker last rejected a fetch as out of range
+ * @param loss what was skipped when a broker last rejected a fetch as out of range
  * @param transaction the last open transaction whose producer Topoxy has looked for
  */
 public record PartitionFacts(

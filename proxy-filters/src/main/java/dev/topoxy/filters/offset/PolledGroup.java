@@ -75,6 +75,7 @@ final class PolledGroup {
                 0,
                 partitions.values().stream().map(each -> each.facts(now)).toList(),
                 List.of(),
+                List.of(),
                 false,
                 true,
                 Optional.empty(),

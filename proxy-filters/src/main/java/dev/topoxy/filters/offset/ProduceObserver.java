@@ -4,6 +4,7 @@ import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.TopicNames;
@@ -60,12 +61,17 @@ final class ProduceObserver implements FieldObserver {
         ReaderGroups.Candidate candidate = groups.only();
         TrackedOffsets group = candidate == null ? null : candidate.get();
         String topic = names.nameIn(exchange, TOPIC, TOPIC_ID);
-        if (group != null
+        if (candidate != null
+                && group != null
                 && topic != null
                 && exchange.number(ERROR) == Errors.NONE.code()
                 && exchange.number(OFFSET) >= 0) {
             synchronized (group) {
-                group.wrote(topic, (int) exchange.number(NUMBER), exchange.number(OFFSET), now);
+                int number = (int) exchange.number(NUMBER);
+                group.wrote(topic, number, exchange.number(OFFSET), now);
+                if (InternalTopics.isChangelog(candidate.id(), topic)) {
+                    group.logged(topic, number, exchange.number(OFFSET), now);
+                }
             }
         }
     }

@@ -10,6 +10,13 @@ final class TrackedFetch {
 
     private String clientId = "";
     private transient @Nullable FetchSession session;
+
+    /** The session of the last request, also if the partition has left it since. */
+    private transient @Nullable FetchSession lastSession;
+
+    /** Whether the last request does not continue the one before, and has not been served yet. */
+    private boolean isBeginning;
+
     private long offset = -1;
     private long fetchedAt = Uptime.NEVER;
 
@@ -31,6 +38,7 @@ final class TrackedFetch {
     /** Records a request for records. Returns whether it is from another client than the last one. */
     boolean requested(long from, String client, FetchSession in, long now) {
         boolean jumped = rejected >= 0 && from != offset && from != rejected;
+        isBeginning |= jumped || in != lastSession || from < offset;
         if (jumped || offset < 0 || from < seekOffset) {
             seekOffset = from;
             seekAt = now;
@@ -39,12 +47,27 @@ final class TrackedFetch {
         }
         offset = from;
         session = in;
+        lastSession = in;
         fetchedAt = now;
         if (client.equals(clientId)) {
             return false;
         }
         clientId = client;
         return true;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    /** Returns whether the consumer has just begun, or has jumped. */
+    boolean isBeginning() {
+        return isBeginning;
+    }
+
+    /** Records that a consumer has asked where to begin. One that is fetching only wants to know. */
+    void lookedUp() {
+        lastSession = session;
     }
 
     void outOfRange() {
@@ -55,6 +78,7 @@ final class TrackedFetch {
     long served() {
         long before = rejected;
         rejected = -1;
+        isBeginning = false;
         return before;
     }
 

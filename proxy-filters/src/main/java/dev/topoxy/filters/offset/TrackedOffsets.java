@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class TrackedOffsets {
 
     private final PartitionTable partitions;
     private final Outputs outputs;
+    private final TrackedChangelogs changelogs;
     private final QueryHistory queries = new QueryHistory();
     private final int maxPartitions;
 
@@ -40,6 +42,7 @@ final class TrackedOffsets {
         this.maxPartitions = maxPartitions;
         this.partitions = new PartitionTable(maxPartitions);
         this.outputs = new Outputs(maxPartitions);
+        this.changelogs = new TrackedChangelogs(maxPartitions);
     }
 
     /** Returns a partition if it is known. Allocates nothing. */
@@ -99,7 +102,7 @@ final class TrackedOffsets {
 
     /** Returns true once after the size in memory may have changed. */
     synchronized boolean takeGrowth() {
-        int count = partitions.size() + maxPartitions - outputs.room();
+        int count = partitions.size() + changelogs.size() + maxPartitions - outputs.room();
         if (!grown || (measured > ALWAYS_MEASURED && count < measured + measured / 8)) {
             return false;
         }
@@ -111,6 +114,25 @@ final class TrackedOffsets {
     /** Records that the group has written to a partition at an offset. */
     void wrote(String topic, int partition, long offset, long now) {
         grown |= outputs.wrote(topic, partition, offset, now);
+    }
+
+    /** Records that the group has written a batch to one of its changelogs at an offset. */
+    void logged(String changelog, int partition, long offset, long now) {
+        int before = changelogs.size();
+        TrackedTrail trail = changelogs.add(changelog, partition);
+        if (trail != null) {
+            trail.reach(offset + 1, now);
+        }
+        grown |= changelogs.size() > before;
+    }
+
+    /** Records the end of a changelog, up to which the group restores its store. */
+    void restoresUntil(String changelog, int partition, long end, long now) {
+        TrackedTrail trail = changelogs.add(changelog, partition);
+        if (trail != null) {
+            trail.begin(end, -1, now);
+            grown = true;
+        }
     }
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */
@@ -143,7 +165,7 @@ final class TrackedOffsets {
 
     /** Records that a client fetches a partition from an offset. */
     void fetch(TrackedPartition partition, long offset, String clientId, FetchSession session, long now) {
-        grown |= partition.fetch().requested(offset, kept(clientId), session, now);
+        grown |= partition.requested(offset, kept(clientId), session, now);
     }
 
     private static String kept(String id) {
@@ -160,7 +182,10 @@ final class TrackedOffsets {
         hasCommittedHere |= !memberId.isEmpty() || !hadMembers;
         for (CommittedOffset each : offsets) {
             TrackedPartition partition = add(each.topic(), each.partition());
-            grown |= partition != null && partition.commit().accepted(each, kept(memberId), now);
+            if (partition != null) {
+                grown |= partition.commit().accepted(each, kept(memberId), now);
+                partition.trail().committed();
+            }
         }
     }
 
@@ -168,7 +193,11 @@ final class TrackedOffsets {
     void tick(boolean anyMembers, long now) {
         hasMembers = anyMembers;
         hadMembers |= anyMembers;
-        partitions.forEach(each -> each.fetch().tick());
+        for (TrackedPartition each : partitions) {
+            each.fetch().tick();
+            grown |= each.trail().tick(now);
+        }
+        grown |= changelogs.tick(now);
         outputs.tick(now);
         measured = 0;
     }
@@ -184,6 +213,10 @@ final class TrackedOffsets {
                 proxy,
                 partitions.stream().map(each -> each.facts(now)).toList(),
                 outputs.view(now.millis()),
+                Stream.concat(
+                                partitions.stream().flatMap(each -> each.trail().facts(each.name(), now).stream()),
+                                changelogs.facts(now).stream())
+                        .toList(),
                 readsCommitted,
                 hadMembers,
                 queries.members(now),

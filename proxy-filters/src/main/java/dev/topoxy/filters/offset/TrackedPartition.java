@@ -15,6 +15,7 @@ final class TrackedPartition {
     private final TopicPartition name;
     private final TrackedCommit commit = new TrackedCommit();
     private TrackedFetch fetch = new TrackedFetch();
+    private final TrackedTrail trail = new TrackedTrail();
 
     private String lookupClient = "";
     private long lookupAt = Uptime.NEVER;
@@ -28,7 +29,7 @@ final class TrackedPartition {
     private @Nullable Gap gap;
     private PartitionFacts.@Nullable Transaction transaction;
 
-    /** Offsets that a consumer wanted, and the broker no longer had. */
+    /** Offsets that a consumer has skipped, because the broker no longer had the first of them. */
     private record Gap(long from, long to, long noticedAt) {}
 
     TrackedPartition(TopicPartition name) {
@@ -47,6 +48,10 @@ final class TrackedPartition {
         return fetch;
     }
 
+    TrackedTrail trail() {
+        return trail;
+    }
+
     /** Returns the offset up to which the group can read. */
     long readableEnd() {
         return lastStable >= 0 ? lastStable : end;
@@ -56,20 +61,37 @@ final class TrackedPartition {
     void lookedUp(String clientId, long time) {
         lookupClient = clientId;
         lookupAt = time;
+        fetch.lookedUp();
     }
 
-    /** Records that the broker has served a fetch, from a log with this start. */
-    void served(long logStart, long now) {
+    /** Records a request for records. Returns whether it is from another client than the last one. */
+    boolean requested(long offset, String clientId, FetchSession session, long now) {
+        long before = fetch.offset();
+        boolean isOtherClient = fetch.requested(offset, clientId, session, now);
+        if (offset > before && !fetch.isBeginning()) {
+            trail.reach(offset, now);
+        }
+        return isOtherClient;
+    }
+
+    /** Records that the broker has served a fetch, from a log with this start. Returns whether it was a beginning. */
+    boolean served(long logStart, long now) {
         startsAt(logStart);
+        boolean isBeginning = fetch.isBeginning();
         long rejected = fetch.served();
         if (rejected >= 0 && logStart > rejected) {
-            gap = new Gap(rejected, logStart, now);
+            gap = new Gap(rejected, Math.max(logStart, fetch.offset()), now);
         }
+        if (isBeginning) {
+            trail.begin(fetch.offset(), rejected, now);
+        }
+        return isBeginning;
     }
 
     /** Takes over what a consumer has fetched before its group was known, unless later fetches are. */
     void adopt(TrackedPartition early) {
         gap = early.gap == null ? gap : early.gap;
+        trail.adopt(early.trail);
         if (early.fetch.fetchedAt() > fetch.fetchedAt()) {
             fetch = early.fetch;
             startsAt(early.start);

@@ -54,8 +54,10 @@ public record TimelineEvent(
         VERSION,
         /** A new version has waited, or was rejected. */
         DEPLOYMENT,
-        /** A tool has set the committed offsets. Releases that lack this type skip such an event. */
+        /** Offsets were set, or are gone. Releases that lack this type or the next skip such an event. */
         RESET,
+        /** Records that were not committed are read again. */
+        REPEAT,
         PROBLEM;
 
         /** Returns whether such an event has a start and an end. */

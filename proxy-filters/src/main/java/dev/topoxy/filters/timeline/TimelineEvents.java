@@ -26,10 +26,10 @@ final class TimelineEvents {
 
     private TimelineEvents() {}
 
-    /** Returns the recent resets, rebalances and errors. */
+    /** Returns the recent breaks of offsets, rebalances and errors. */
     static List<TimelineEvent> of(Application application) {
         return Stream.of(
-                        application.offsets().lastReset().stream().map(TimelineEvents::reset),
+                        BreakEvents.of(application).stream(),
                         application.membership().rebalances().stream().map(rebalance -> of(application, rebalance)),
                         application.errors().failures().stream()
                                 .filter(failure -> matters(application, failure))
@@ -43,19 +43,6 @@ final class TimelineEvents {
     private static boolean matters(Application application, Failure failure) {
         ErrorState state = ErrorState.of(application, failure);
         return state == ErrorState.RETRIED || state == ErrorState.HARMFUL;
-    }
-
-    private static TimelineEvent reset(Instant time) {
-        return once(
-                Category.RESET,
-                "",
-                "",
-                time,
-                List.of(),
-                Account.of(
-                        Severity.INFO,
-                        "The offsets were reset.",
-                        "A tool has set them, so records are processed again or skipped."));
     }
 
     /** Leaves out the broker's message and the ids in the request, which may name other applications. */

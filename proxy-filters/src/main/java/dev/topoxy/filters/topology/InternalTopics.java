@@ -59,9 +59,10 @@ public final class InternalTopics {
         return prefix + "-" + store + CHANGELOG;
     }
 
-    /** Returns whether a topic has the name of a changelog topic of the application. */
+    /** Returns whether a topic has the name of a changelog topic of the application. Allocates nothing. */
     public static boolean isChangelog(String applicationId, String topic) {
-        return topic.startsWith(applicationId + "-")
+        return topic.startsWith(applicationId)
+                && topic.startsWith("-", applicationId.length())
                 && topic.endsWith(CHANGELOG)
                 && topic.length() > applicationId.length() + 1 + CHANGELOG.length();
     }

@@ -56,17 +56,21 @@ public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores,
     /**
      * The number of partitions of a topic.
      *
+     * @param id changes when the topic is created again; empty if it is unknown
      * @param whenAssigned their number when a member last got an assignment, if it is known
      * @param seen when a proxy learned the number, so that the latest one counts
      */
-    public record Size(String topic, int partitions, OptionalInt whenAssigned, Instant seen) {
+    public record Size(String topic, String id, int partitions, OptionalInt whenAssigned, Instant seen) {
 
         private static final Comparator<Size> OLDEST_FIRST = Comparator.comparing(Size::seen)
+                .thenComparing(Size::id)
                 .thenComparingInt(Size::partitions)
                 .thenComparingInt(size -> size.whenAssigned.orElse(0));
 
         private Size replacedBy(Size later) {
-            return later.whenAssigned.isPresent() ? later : new Size(topic, later.partitions, whenAssigned, later.seen);
+            return later.whenAssigned.isPresent()
+                    ? later
+                    : new Size(topic, later.id, later.partitions, whenAssigned, later.seen);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The topics that one application uses. Times are milliseconds since the epoch. {@link #renew} runs for every Fetch and
@@ -29,6 +30,7 @@ final class UsedTopics {
 
     private static final class Topic {
         private final long[] lastUse = new long[KINDS.length];
+        private Uuid id = Uuid.ZERO_UUID;
         private int partitions;
         private long partitionsLearned;
         private int partitionsWhenAssigned;
@@ -36,6 +38,7 @@ final class UsedTopics {
         private Progress[] restores = {};
 
         void updatePartitions(TopicNames.Topic known) {
+            id = known.id();
             partitions = known.partitions();
             partitionsLearned = known.learnedMillis();
         }
@@ -152,8 +155,9 @@ final class UsedTopics {
             if (topic.partitions > 0) {
                 int before = topic.partitionsWhenAssigned;
                 OptionalInt whenAssigned = before > 0 ? OptionalInt.of(before) : OptionalInt.empty();
+                String id = topic.id.equals(Uuid.ZERO_UUID) ? "" : topic.id.toString();
                 sizes.add(new TopicUse.Size(
-                        name, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
+                        name, id, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
             }
             for (int partition = 0; partition < topic.restores.length; partition++) {
                 Progress each = topic.restores[partition];

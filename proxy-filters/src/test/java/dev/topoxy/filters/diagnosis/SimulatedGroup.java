@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.Ledger;
 import dev.topoxy.filters.application.MemberLog;
 import dev.topoxy.filters.application.Norm;
 import dev.topoxy.filters.application.PartitionOffsets;
@@ -188,6 +189,7 @@ public final class SimulatedGroup {
                 Optional.empty(),
                 TopologyState.NONE,
                 offsets.get(),
+                Ledger.EMPTY,
                 memberLog.of(name),
                 TopicUse.NONE,
                 new GroupErrors(

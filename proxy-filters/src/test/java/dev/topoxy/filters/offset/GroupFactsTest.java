@@ -63,6 +63,13 @@ class GroupFactsTest {
                 random.nextLong(),
                 partitions,
                 List.of(new GroupFacts.Output("totals", 0, random.nextInt(3))),
+                List.of(new Trail(
+                        "payments",
+                        random.nextInt(2),
+                        new Trail.Point(offset.getAsLong(), time.get()),
+                        maybe(random, time.get()),
+                        List.of(new Trail.Beginning(
+                                random.nextLong(), offset.getAsLong(), time.get(), -1, Trail.Point.NONE)))),
                 random.nextBoolean(),
                 random.nextBoolean(),
                 maybe(random, new GroupFacts.Members(random.nextBoolean(), time.get())),

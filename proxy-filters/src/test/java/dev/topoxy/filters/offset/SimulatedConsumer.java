@@ -17,6 +17,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -98,6 +99,12 @@ final class SimulatedConsumer {
     /** Whether it commits in transactions. */
     boolean transactional;
 
+    /** How far the timestamps of its records are ahead of the clock. */
+    Duration lead = Duration.ofMinutes(-10);
+
+    /** The highest timestamp that it has committed. */
+    private long streamTime;
+
     private final Simulation world;
     private final String id;
     private final boolean isMember;
@@ -166,8 +173,12 @@ final class SimulatedConsumer {
 
     private void heartbeat() {
         if (isMember) {
-            proxy.groups.record(MemberEvent.Accepted.alive(origin, 1));
+            proxy.groups.record(alive());
         }
+    }
+
+    MemberEvent alive() {
+        return MemberEvent.Accepted.alive(origin, 1);
     }
 
     private void findPosition(TopicPartition each) {
@@ -185,7 +196,13 @@ final class SimulatedConsumer {
                                 .setPartitions(List.of(new OffsetFetchResponsePartition()
                                         .setPartitionIndex(each.partition())
                                         .setCommittedOffset(offset))))));
-        seek(each, offset < 0 ? world.log(each).start() : offset);
+        seek(each, offset < 0 ? resetOffset(each) : offset);
+    }
+
+    private long resetOffset(TopicPartition partition) {
+        return world.resetsToLatest
+                ? world.log(partition).end()
+                : world.log(partition).start();
     }
 
     private void seek(TopicPartition partition, long offset) {
@@ -245,7 +262,7 @@ final class SimulatedConsumer {
             } else {
                 sessionEnds.remove(each);
                 uncommitted.remove(each);
-                seek(each, log.start());
+                seek(each, resetOffset(each));
             }
         }
         exchange(12, request, response);
@@ -275,12 +292,11 @@ final class SimulatedConsumer {
         uncommitted.clear();
     }
 
-    /** Sends a commit whose stream time is ten minutes ago. */
+    /** Sends a commit with the stream time. */
     void commit(TopicPartition each, long offset, String member, Errors result) {
-        byte[] metadata = ByteBuffer.allocate(9)
-                .put((byte) 2)
-                .putLong(world.now().minusSeconds(600).toEpochMilli())
-                .array();
+        streamTime = Math.max(streamTime, world.now().plus(lead).toEpochMilli());
+        byte[] metadata =
+                ByteBuffer.allocate(9).put((byte) 2).putLong(streamTime).array();
         exchange(
                 8,
                 new OffsetCommitRequestData()

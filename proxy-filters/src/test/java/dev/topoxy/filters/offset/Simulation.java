@@ -52,6 +52,10 @@ final class Simulation implements BrokerQueries {
 
     Optional<String> whyUnavailable = Optional.empty();
     boolean denied;
+
+    /** Whether consumers have {@code auto.offset.reset=latest}. */
+    boolean resetsToLatest;
+
     int queries;
     Duration clockError = Duration.ZERO;
     Mode mode = Mode.GATEWAY;

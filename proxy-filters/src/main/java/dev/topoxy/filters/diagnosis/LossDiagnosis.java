@@ -1,0 +1,150 @@
+package dev.topoxy.filters.diagnosis;
+
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.OffsetBreak;
+import dev.topoxy.filters.application.OffsetBreak.Cause;
+import dev.topoxy.filters.application.OffsetBreak.Effect;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.topology.InternalTopics;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** Reports the harmful breaks in the offsets of an application: one problem for each topic and effect. */
+final class LossDiagnosis {
+
+    private static final String EXPIRED = "The committed offsets had expired or were deleted, so the application began"
+            + " where auto.offset.reset says. Make offsets.retention.minutes longer than it is ever stopped.";
+    private static final String CUT_OFF =
+            "The log has become shorter, as after an unclean leader election or the loss of"
+                    + " its only replica. Check the replication of the topic.";
+
+    private final Application application;
+    private final List<OffsetBreak> breaks;
+    private final OffsetBreak first;
+    private final OffsetBreak latest;
+
+    private LossDiagnosis(Application application, List<OffsetBreak> breaks) {
+        this.application = application;
+        this.breaks = breaks;
+        latest = Collections.max(breaks, Comparator.comparing(OffsetBreak::at));
+        first = breaks.stream()
+                .filter(each -> each.cause() == latest.cause())
+                .findFirst()
+                .orElse(latest);
+    }
+
+    static List<Problem> of(Application application) {
+        return application
+                .ledger()
+                .settledBreaks(application.time())
+                .filter(OffsetBreak::isHarmful)
+                .collect(Collectors.groupingBy(
+                        each -> List.of(each.topic(), each.effect()), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(breaks -> new LossDiagnosis(application, breaks))
+                .filter(diagnosis -> !diagnosis.isOver())
+                .map(LossDiagnosis::problem)
+                .toList();
+    }
+
+    /** A store does not get its records back by catching up. */
+    private boolean isOver() {
+        Instant shownFrom =
+                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.RESET.duration());
+        return first.effect() != Effect.MISSING
+                && Patience.EVENT_SHOWN.hasPassed(shownFrom, application.time())
+                && Diagnosis.isWorking(application)
+                && application.offsets().partitions().stream()
+                        .filter(each -> each.topic().equals(first.topic()))
+                        .allMatch(each -> each.backlog()
+                                .filter(backlog -> backlog.overdue() == 0)
+                                .isPresent());
+    }
+
+    private Problem problem() {
+        String records = "About "
+                + HumanReadable.plural(
+                        breaks.stream().mapToLong(OffsetBreak::records).sum(), "record");
+        String topic = first.topic();
+        if (first.effect() == Effect.MISSING) {
+            return problem(
+                    Kind.CHANGELOG_LOST,
+                    records + " are missing from the store " + InternalTopics.store(application.name(), topic),
+                    "of " + topic + " lost",
+                    (first.cause() == Cause.RECREATED ? "The topic was deleted, and created again." : CUT_OFF)
+                            + " A store that is restored from it lacks their keys. Reset the application to build its"
+                            + " state from the input again.");
+        } else if (first.effect() == Effect.REPEATED) {
+            return problem(
+                    Kind.RECORDS_REPEATED,
+                    records + " of " + topic + " are processed a second time",
+                    "repeats",
+                    (first.cause() == Cause.COMMIT_LOST ? EXPIRED : CUT_OFF)
+                            + " Stores and outputs now count these records twice. Reset the application to build its"
+                            + " state again.");
+        }
+        OptionalLong kept = firstKept();
+        return problem(
+                Kind.RECORDS_LOST,
+                records + " of " + topic + (kept.isPresent() ? " were skipped" : " were deleted before they were read"),
+                kept.isPresent() ? "skipped" : "lost",
+                whySkipped()
+                        + (kept.isPresent()
+                                ? " The records from offset " + kept.getAsLong()
+                                        + " on still exist. Reset the offsets to" + " read them."
+                                : " Produce them again if you need them."));
+    }
+
+    private String whySkipped() {
+        return switch (first.cause()) {
+            case COMMIT_LOST -> EXPIRED;
+            case RECREATED -> "The topic was deleted, and created again.";
+            case TRUNCATED -> CUT_OFF;
+            default ->
+                "Retention or a tool has removed records. Make retention.ms longer than the application is ever behind.";
+        };
+    }
+
+    /** Returns the first skipped offset that the log still has. Those of a deleted topic were noticed with its new id. */
+    private OptionalLong firstKept() {
+        boolean isOfOldTopic = application.ledger().bookmarks().stream()
+                .anyMatch(each ->
+                        each.name().equals(first.name()) && !each.recreatedAt().isBefore(first.at()));
+        Optional<PartitionOffsets> partition = application.offsets().partitions().stream()
+                .filter(each -> each.name().equals(first.name()) && !isOfOldTopic)
+                .findFirst();
+        return partition.flatMap(PartitionOffsets::log).stream()
+                .flatMapToLong(log -> log.start().stream())
+                .filter(start -> start < first.to())
+                .map(start -> Math.max(start, first.from()))
+                .findFirst();
+    }
+
+    private Problem problem(Kind kind, String title, String verb, String advice) {
+        String text = "Partition " + first.partition() + " " + verb + " the offsets " + first.from() + " to "
+                + (first.to() - 1)
+                + LagDiagnosis.others(
+                        breaks.stream().map(OffsetBreak::partition).distinct().toList())
+                + ". " + advice;
+        return Problem.of(kind, first.topic(), title, text, latest.at())
+                .inTopic(first.topic())
+                .inPartition(OptionalInt.of(first.partition()))
+                .atOffset(first.from())
+                .inTask(application.taskOf(first.topic(), first.partition()))
+                .atMember(application.offsets().partitions().stream()
+                        .filter(each -> each.name().equals(first.name()))
+                        .findFirst()
+                        .flatMap(PartitionOffsets::member));
+    }
+}
