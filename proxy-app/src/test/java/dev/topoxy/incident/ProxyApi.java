@@ -26,6 +26,10 @@ record ProxyApi(String address) {
         return get("applications");
     }
 
+    JsonNode timeline(String application) {
+        return get("applications/" + application + "/timeline");
+    }
+
     private JsonNode get(String path) {
         URI uri = URI.create("http://" + address + "/api/v1/clusters/main/" + path);
         try {
