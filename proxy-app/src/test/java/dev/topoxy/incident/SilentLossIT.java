@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -85,6 +86,7 @@ class SilentLossIT {
                 play("skipped", CLASSIC.exactlyOnce(), this::startsAtTheEndBehindANewSidecar),
                 play("changelog-classic", CLASSIC, this::changelogIsDeleted),
                 play("changelog-streams", STREAMS, this::changelogIsDeleted),
+                play("changelog-trimmed", CLASSIC, this::changelogIsNotCompacted),
                 play("reset", CLASSIC, this::applicationIsReset),
                 play("crash", CLASSIC, this::applicationCrashes),
                 play("future", CLASSIC, this::recordComesFromTheFuture))
@@ -145,15 +147,26 @@ class SilentLossIT {
         play.scene.stop();
         stage.admin.deleteTopics(List.of(play.scene.changelog)).all().get();
 
-        play.total.set(0);
-        play.scene.restart();
-        play.send(2);
-        play.awaitCommitted();
-
-        assertThat(play.total).as("the count of a key after the restart").hasValue(1);
+        play.expectToCountAnew();
         // The response to a write only has the offset of its first record, and the last write of each partition had
         // one.
         play.expectCount("changelog_lost", "are missing from the store totals", 1_720);
+    }
+
+    private void changelogIsNotCompacted(Play play) throws Exception {
+        String changelog = play.scene.changelog;
+        play.scene.createTopic(changelog, 2, Map.of("cleanup.policy", "delete"));
+        play.startAndProcess(600);
+        play.scene.stop();
+        stage.admin
+                .deleteRecords(Map.of(
+                        new TopicPartition(changelog, 0), RecordsToDelete.beforeOffset(300),
+                        new TopicPartition(changelog, 1), RecordsToDelete.beforeOffset(300)))
+                .all()
+                .get();
+
+        play.expectToCountAnew();
+        play.expectCount("changelog_lost", "are missing from the store totals", 600);
     }
 
     /** Does what Kafka's reset tool does, without a proxy. */
@@ -323,6 +336,13 @@ class SilentLossIT {
         void awaitCommitted() {
             await().until(() ->
                     commits().stream().mapToLong(OffsetAndMetadata::offset).sum() == sent);
+        }
+
+        void expectToCountAnew() {
+            scene.restart();
+            send(2);
+            awaitCommitted();
+            assertThat(total).as("the count of a key after the restart").hasValue(1);
         }
 
         void stopUntilTheOffsetsExpire() {

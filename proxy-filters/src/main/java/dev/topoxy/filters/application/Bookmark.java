@@ -4,6 +4,7 @@ import dev.topoxy.filters.offset.Trail.Point;
 import java.time.Instant;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * How far an application has got in one input or changelog partition. Unknown offsets are negative. Stores keep these
@@ -38,6 +39,9 @@ public record Bookmark(
         PartitionTime time) {
 
     public Bookmark {
+        if (!Topic.isValid(topic) || partition < 0) {
+            throw new IllegalArgumentException("Invalid partition");
+        }
         judged = Set.copyOf(judged);
     }
 

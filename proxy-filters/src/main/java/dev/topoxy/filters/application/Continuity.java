@@ -152,10 +152,13 @@ final class Continuity {
         }
     }
 
-    /** A store is restored up to the end of its changelog, which must have all that was written. */
+    /** A store is restored from the start of its changelog up to the end, which must enclose all that was written. */
     private void checkRestore(Beginning restore) {
         logged(restore.previous());
-        if (restore.offset() < reached.offset() && isClearlyBefore(reached.at(), restore.at())) {
+        if (restore.rejected() >= 0) {
+            add(Cause.TRIMMED, Effect.MISSING, Math.max(0, deletedTo), restore.offset(), reached, restore.at());
+            deletedTo = Math.max(deletedTo, restore.offset());
+        } else if (restore.offset() < reached.offset() && isClearlyBefore(reached.at(), restore.at())) {
             add(Cause.TRUNCATED, Effect.MISSING, restore.offset(), reached.offset(), reached, restore.at());
             reached = new Point(restore.offset(), restore.at());
         } else {

@@ -56,6 +56,15 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
                 .sorted(Comparator.comparing(OffsetBreak::name, BY_NAME));
     }
 
+    /** Returns this ledger with only so many bookmarks and breaks. */
+    Ledger limitedTo(int size) {
+        return new Ledger(
+                bookmarks.stream().limit(size).toList(),
+                breaks.stream().limit(size).toList(),
+                rewoundAt,
+                clearedAt);
+    }
+
     /** Returns this ledger after a tool has deleted committed offsets. */
     Ledger clearedAt(Instant time) {
         return new Ledger(bookmarks, breaks, time, time);

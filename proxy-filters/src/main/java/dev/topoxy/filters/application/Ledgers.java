@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.support.ModelClock;
 import java.time.Instant;
@@ -12,11 +13,16 @@ import java.util.function.Consumer;
 public final class Ledgers {
     private static final int SHARE_BYTES_PER_PARTITION = 500;
 
+    /** So many partitions fit into a checkpoint. */
+    private static final int MAX_SAVED = 1_000;
+
     /** A ledger, and whether its application ran at the last update. */
     private record Entry(Ledger ledger, boolean runs) {}
 
     private final BoundedMap<String, Entry> entries;
     private final int maxPartitions;
+
+    /** Gets the name of an application whose ledger has changed in a way that a crash should not undo. */
     private volatile Consumer<String> onNews = name -> {};
 
     Ledgers(HeapShare share, ModelClock clock) {
@@ -24,18 +30,22 @@ public final class Ledgers {
         maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
     }
 
-    /** Sets what gets the name of an application whose ledger has changed in a way that a crash should not undo. */
-    public void onNews(Consumer<String> listener) {
-        onNews = listener;
+    /** Lets the ledgers outlive this process. Facts that a restored ledger has not seen yet are applied to it. */
+    public void keepIn(Checkpoints checkpoints) {
+        checkpoints.register(
+                "ledger",
+                Ledger.class,
+                name -> find(name).map(ledger -> ledger.limitedTo(MAX_SAVED)),
+                (name, saved, savedAt) -> replace(name, saved));
+        onNews = checkpoints::saveSoon;
     }
 
     public Optional<Ledger> find(String name) {
         return Optional.ofNullable(entries.get(name)).map(Entry::ledger);
     }
 
-    /** Continues from the ledger of an earlier process. The facts that it has not seen yet are applied to it again. */
-    public void restore(String name, Ledger saved) {
-        entries.put(name, new Entry(saved, false));
+    private void replace(String name, Ledger ledger) {
+        entries.put(name, new Entry(ledger, false));
     }
 
     void update(GroupSituation group, GroupOffsets offsets) {
@@ -70,7 +80,7 @@ public final class Ledgers {
     /** Records that a tool has deleted committed offsets of an application, which may no longer be diagnosed. */
     void deletedByTool(String name, Instant time) {
         find(name).ifPresent(ledger -> {
-            restore(name, ledger.clearedAt(time));
+            replace(name, ledger.clearedAt(time));
             onNews.accept(name);
         });
     }

@@ -41,6 +41,8 @@ public record OffsetBreak(
         RECREATED,
         /** The log has become shorter. */
         TRUNCATED,
+        /** A restore began after the start of what was logged. Window stores expect that. */
+        TRIMMED,
         /** Somebody wanted it. */
         RESET,
         /** A consumer has ended or gone back before it had committed. */
@@ -60,9 +62,9 @@ public record OffsetBreak(
         return new TopicPartition(topic, partition);
     }
 
-    /** Returns whether records are affected in a way that nobody wanted, and that Kafka's guarantees do not include. */
+    /** Returns whether records are certainly affected in a way that nobody wanted, and that is no ordinary repeat. */
     public boolean isHarmful() {
-        return effect != Effect.NONE && cause != Cause.RESET && cause != Cause.INTERRUPTED;
+        return effect != Effect.NONE && cause != Cause.RESET && cause != Cause.INTERRUPTED && cause != Cause.TRIMMED;
     }
 
     /** Returns false while the break may still turn out to be a step of a reset. */

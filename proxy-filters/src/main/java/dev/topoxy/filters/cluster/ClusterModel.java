@@ -123,6 +123,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         Optional<RiskChecks> risks = setup.hasReaders()
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
                 : Optional.empty();
+        snapshots.offsets().ledgers().keepIn(checkpoints);
         diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(() -> Application.INTERVAL, diagnostician::tick);

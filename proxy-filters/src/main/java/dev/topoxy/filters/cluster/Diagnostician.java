@@ -11,17 +11,20 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Rebalance.Reason;
+import dev.topoxy.filters.risk.Risk;
 import dev.topoxy.filters.risk.RiskChecks;
 import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.timeline.TimelineRecorder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Applies the rules to all applications of a cluster, and keeps their problems and timelines. One thread at a time
@@ -115,7 +118,8 @@ final class Diagnostician {
 
     private void diagnose(Application application, Lineage lineage) {
         String name = application.name();
-        List<Problem> found = Diagnosis.of(application, snapshots.knowsMembers(name));
+        List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
+        found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
         problems.update(application, found, lineage);
         timelines.record(
                 application, problems.reported(name), snapshots.sources().catalog());
@@ -127,6 +131,15 @@ final class Diagnostician {
                     .forEach(problem -> restoring.put(problem.subject(), Reason.STUCK));
             fleet.groups().restoring(name, restoring);
         }
+    }
+
+    private Set<String> changelogsThatKeepTooLittle(Application application) {
+        return risks.stream()
+                .flatMap(checks -> checks.report(application).risks().stream())
+                .filter(risk ->
+                        risk.kind() == Risk.Kind.CHANGELOG_NOT_COMPACTED || risk.kind() == Risk.Kind.CHANGELOG_EXPIRES)
+                .flatMap(risk -> risk.topics().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */

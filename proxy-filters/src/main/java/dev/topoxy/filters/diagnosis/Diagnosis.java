@@ -5,6 +5,8 @@ import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.group.Membership;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
@@ -60,6 +62,16 @@ public final class Diagnosis {
                 .flatMap(rule -> rule.find(application).stream())
                 .toList();
         return ErrorDiagnosis.withOutages(application, found);
+    }
+
+    /**
+     * Returns the stores that were restored without the start of their changelog. That is no loss for a window store,
+     * unless its changelog keeps too little.
+     *
+     * @param keepTooLittle returns the changelogs whose settings do not fit their store
+     */
+    public static List<Problem> ofTrimmedChangelogs(Application application, Supplier<Set<String>> keepTooLittle) {
+        return LossDiagnosis.ofTrimmed(application, keepTooLittle);
     }
 
     /** Returns whether there is evidence that the application runs, and that it keeps up with all its partitions. */

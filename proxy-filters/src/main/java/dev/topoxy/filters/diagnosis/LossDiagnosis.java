@@ -17,16 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports the harmful breaks in the offsets of an application: one problem for each topic and effect. */
 final class LossDiagnosis {
-
-    private static final String EXPIRED = "The committed offsets had expired or were deleted, so the application began"
-            + " where auto.offset.reset says. Make offsets.retention.minutes longer than it is ever stopped.";
-    private static final String CUT_OFF =
-            "The log has become shorter, as after an unclean leader election or the loss of"
-                    + " its only replica. Check the replication of the topic.";
 
     private final Application application;
     private final List<OffsetBreak> breaks;
@@ -44,10 +41,23 @@ final class LossDiagnosis {
     }
 
     static List<Problem> of(Application application) {
-        return application
+        return problems(
+                application,
+                application.ledger().settledBreaks(application.time()).filter(OffsetBreak::isHarmful));
+    }
+
+    static List<Problem> ofTrimmed(Application application, Supplier<Set<String>> keepTooLittle) {
+        List<OffsetBreak> trimmed = application
                 .ledger()
                 .settledBreaks(application.time())
-                .filter(OffsetBreak::isHarmful)
+                .filter(each -> each.cause() == Cause.TRIMMED)
+                .toList();
+        Set<String> topics = trimmed.isEmpty() ? Set.of() : keepTooLittle.get();
+        return problems(application, trimmed.stream().filter(each -> topics.contains(each.topic())));
+    }
+
+    private static List<Problem> problems(Application application, Stream<OffsetBreak> all) {
+        return all
                 .collect(Collectors.groupingBy(
                         each -> List.of(each.topic(), each.effect()), LinkedHashMap::new, Collectors.toList()))
                 .values()
@@ -82,7 +92,7 @@ final class LossDiagnosis {
                     Kind.CHANGELOG_LOST,
                     records + " are missing from the store " + InternalTopics.store(application.name(), topic),
                     "of " + topic + " lost",
-                    (first.cause() == Cause.RECREATED ? "The topic was deleted, and created again." : CUT_OFF)
+                    reason()
                             + " A store that is restored from it lacks their keys. Reset the application to build its"
                             + " state from the input again.");
         } else if (first.effect() == Effect.REPEATED) {
@@ -90,7 +100,7 @@ final class LossDiagnosis {
                     Kind.RECORDS_REPEATED,
                     records + " of " + topic + " are processed a second time",
                     "repeats",
-                    (first.cause() == Cause.COMMIT_LOST ? EXPIRED : CUT_OFF)
+                    reason()
                             + " Stores and outputs now count these records twice. Reset the application to build its"
                             + " state again.");
         }
@@ -99,18 +109,23 @@ final class LossDiagnosis {
                 Kind.RECORDS_LOST,
                 records + " of " + topic + (kept.isPresent() ? " were skipped" : " were deleted before they were read"),
                 kept.isPresent() ? "skipped" : "lost",
-                whySkipped()
+                reason()
                         + (kept.isPresent()
                                 ? " The records from offset " + kept.getAsLong()
                                         + " on still exist. Reset the offsets to" + " read them."
                                 : " Produce them again if you need them."));
     }
 
-    private String whySkipped() {
+    private String reason() {
         return switch (first.cause()) {
-            case COMMIT_LOST -> EXPIRED;
+            case COMMIT_LOST ->
+                "The committed offsets had expired or were deleted, so the application began where"
+                        + " auto.offset.reset says. Make offsets.retention.minutes longer than it is ever stopped.";
             case RECREATED -> "The topic was deleted, and created again.";
-            case TRUNCATED -> CUT_OFF;
+            case TRUNCATED ->
+                "The log has become shorter, as after an unclean leader election or the loss of its only"
+                        + " replica. Check the replication of the topic.";
+            case TRIMMED -> "The topic keeps less than its store needs, so fix its settings first.";
             default ->
                 "Retention or a tool has removed records. Make retention.ms longer than the application is ever behind.";
         };
@@ -137,7 +152,12 @@ final class LossDiagnosis {
                 + LagDiagnosis.others(
                         breaks.stream().map(OffsetBreak::partition).distinct().toList())
                 + ". " + advice;
-        return Problem.of(kind, first.topic(), title, text, latest.at())
+        return Problem.of(
+                        kind,
+                        first.cause() == Cause.TRIMMED ? "start of " + first.topic() : first.topic(),
+                        title,
+                        text,
+                        latest.at())
                 .inTopic(first.topic())
                 .inPartition(OptionalInt.of(first.partition()))
                 .atOffset(first.from())

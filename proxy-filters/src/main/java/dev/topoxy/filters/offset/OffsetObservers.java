@@ -71,7 +71,7 @@ final class OffsetObservers {
         /** Tools list the offsets of whole clusters. */
         @Override
         public boolean isInterested() {
-            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || link.role() == ClientRole.ADMIN;
+            return api != ApiKeys.LIST_OFFSETS || link.isMainConsumer() || restoresStores();
         }
 
         @Override
@@ -231,8 +231,8 @@ final class OffsetObservers {
         if (groupId == null) {
             return;
         }
-        if (link.role() == ClientRole.ADMIN) {
-            listChangelogs(groupId, ends, response);
+        if (restoresStores()) {
+            listChangelogs(groupId, link.role() == ClientRole.RESTORE_CONSUMER ? starts : Set.of(), ends, response);
             return;
         }
         long now = tracker.millis();
@@ -250,18 +250,29 @@ final class OffsetObservers {
                         })));
     }
 
-    /** Kafka Streams asks for the ends of its changelogs before it assigns tasks, and before it restores them. */
-    private void listChangelogs(String groupId, Set<TopicPartition> ends, ListOffsetsResponseData response) {
+    private boolean restoresStores() {
+        return link.role() == ClientRole.ADMIN || link.role() == ClientRole.RESTORE_CONSUMER;
+    }
+
+    /** Kafka Streams asks for the end of a changelog before each restore, and for its start if it has no local state. */
+    private void listChangelogs(
+            String groupId, Set<TopicPartition> starts, Set<TopicPartition> ends, ListOffsetsResponseData response) {
         long now = tracker.millis();
-        tracker.change(
-                groupId,
-                group -> response.topics().stream()
-                        .filter(topic -> InternalTopics.isChangelog(groupId, topic.name()))
-                        .forEach(topic -> topic.partitions().stream()
-                                .filter(each -> each.errorCode() == OK && each.offset() >= 0)
-                                .filter(each -> ends.contains(new TopicPartition(topic.name(), each.partitionIndex())))
-                                .forEach(each ->
-                                        group.restoresUntil(topic.name(), each.partitionIndex(), each.offset(), now))));
+        for (var topic : response.topics()) {
+            if (InternalTopics.isChangelog(groupId, topic.name())) {
+                tracker.change(
+                        groupId,
+                        group -> topic.partitions().forEach(each -> {
+                            TopicPartition name = new TopicPartition(topic.name(), each.partitionIndex());
+                            if (each.errorCode() == OK
+                                    && each.offset() >= 0
+                                    && (starts.contains(name) || ends.contains(name))) {
+                                group.restores(
+                                        name.topic(), name.partition(), each.offset(), starts.contains(name), now);
+                            }
+                        }));
+            }
+        }
     }
 
     private static Set<TopicPartition> asked(ListOffsetsRequestData request, long timestamp) {

@@ -126,11 +126,11 @@ final class TrackedOffsets {
         grown |= changelogs.size() > before;
     }
 
-    /** Records the end of a changelog, up to which the group restores its store. */
-    void restoresUntil(String changelog, int partition, long end, long now) {
+    /** Records the start or the end of a changelog, between which the group restores its store. */
+    void restores(String changelog, int partition, long offset, boolean isStart, long now) {
         TrackedTrail trail = changelogs.add(changelog, partition);
-        if (trail != null) {
-            trail.begin(end, -1, now);
+        if (trail != null && (offset > 0 || !isStart)) {
+            trail.begin(offset, isStart ? 0 : -1, now);
             grown = true;
         }
     }

@@ -44,10 +44,11 @@ public record Trail(
     }
 
     /**
-     * The first fetch of a consumer that a broker has served, or the end up to which a store is about to be restored.
+     * The first fetch of a consumer that a broker has served, or a bound between which a store is about to be restored.
      *
      * @param id a random number. Unlike {@code at}, it is the same at all proxies.
-     * @param rejected the offset that the consumer had tried first, and that was out of range; or a negative number
+     * @param rejected the offset that the consumer had tried first, and that was out of range; or a negative
+     *     number. In a changelog, it is 0 for the start and negative for the end.
      * @param previous what had been reached through the same proxy until then
      */
     public record Beginning(long id, long offset, Instant at, long rejected, Point previous) {}

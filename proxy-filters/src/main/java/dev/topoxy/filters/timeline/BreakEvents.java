@@ -29,7 +29,7 @@ final class BreakEvents {
         application
                 .ledger()
                 .settledBreaks(application.time())
-                .filter(each -> !each.isHarmful())
+                .filter(each -> !each.isHarmful() && each.cause() != Cause.TRIMMED)
                 // A reset deletes the internal topics, and with them their offsets.
                 .filter(each -> each.effect() != Effect.NONE || !application.isInternal(each.topic()))
                 .sorted(Comparator.comparing(OffsetBreak::at))

@@ -126,6 +126,17 @@ class LedgerTest {
     }
 
     @Test
+    void the_trimmed_start_of_a_changelog_counts_once_and_is_no_loss_by_itself() {
+        begin(CHANGELOG, 200, 0, false);
+        begin(CHANGELOG, 200, 0, false);
+
+        assertThat(harm()).isEmpty();
+        assertThat(ledger.breaks())
+                .extracting(OffsetBreak::cause, OffsetBreak::records)
+                .containsExactly(tuple(Cause.TRIMMED, 200L));
+    }
+
+    @Test
     void a_new_changelog_after_a_reset_is_no_loss() {
         commit(0, 1_000);
         now = now.plusSeconds(86_400);
