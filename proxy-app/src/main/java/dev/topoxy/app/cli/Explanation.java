@@ -244,7 +244,7 @@ final class Explanation {
         lines.add("Stream time: "
                 + counts(tasks.stream()
                         .collect(Collectors.groupingBy(TaskStreamTime::state, TreeMap::new, Collectors.counting()))));
-        paragraph(INDENT, Objects.toString(details.whyNoResults(), ""));
+        lines.paragraph(INDENT, Objects.toString(details.whyNoResults(), ""));
         tasks.stream()
                 .sorted(Comparator.comparing(
                                 (TaskStreamTime task) -> !task.state().equals("ahead"))
