@@ -5,6 +5,7 @@ import static dev.topoxy.incident.Setup.STREAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.cli.Command;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
 import dev.topoxy.testkit.ClusterSpec;
@@ -253,6 +254,10 @@ class SilentLossIT {
         await().untilAsserted(
                         () -> assertThat(play.details().path("whyNoResults").asText())
                                 .startsWith("The stream time of task 0_1 has not advanced"));
+        assertThat(Command.named("explain")
+                        .orElseThrow()
+                        .run(List.of(scene.name, "--admin", "http://" + play.api.address()), Map.of()))
+                .contains("Stream time: 1 ahead, 1 standing", "task 0_0 (ahead): ", "has not advanced");
     }
 
     private Proxy withFileStore() throws IOException {

@@ -6,7 +6,7 @@ package dev.topoxy.core.limit;
  * problems of Streams applications.
  */
 public enum HeapPart {
-    TRAFFIC("groups", 13, Loss.EVIDENCE, "Errors of clients may be missing"),
+    TRAFFIC("groups", 12, Loss.EVIDENCE, "Errors of clients may be missing"),
     TOPIC_NAMES("traffic", 25),
     OPEN_TRANSACTIONS("traffic", 15),
     UNKNOWN_CLIENTS("traffic", 12),
@@ -16,9 +16,9 @@ public enum HeapPart {
     EARLY_FETCHES("offsets", 12),
 
     PROGRESS("groups", 17, Loss.EVIDENCE, "Blocked partitions may go unnoticed"),
-    LEDGERS("progress", 25, Loss.OWN_GROUPS, "Skipped and repeated records of some applications may go unnoticed"),
+    LEDGERS("groups", 5, Loss.OWN_GROUPS, "Skipped and repeated records of some applications may go unnoticed"),
     RESTARTS("groups", 4, Loss.EVIDENCE, "Restarts may be missing"),
-    SUMMARIES("groups", 26, Loss.EVIDENCE, "What other proxies have seen may be missing"),
+    SUMMARIES("groups", 22, Loss.EVIDENCE, "What other proxies have seen may be missing"),
     PLAIN_CONSUMERS("groups", 5, Loss.OWN_GROUPS, "Members of plain consumer groups may be missing"),
     DISCOVERY("groups", 7, Loss.OWN_GROUPS, "Applications that use no proxy may be missing"),
     RISKS("groups", 4, Loss.OWN_GROUPS, "Some risks are not checked"),

@@ -49,17 +49,18 @@ public final class ClusterOffsets {
     /**
      * Shares what this proxy sees with a fleet.
      *
-     * @param share holds how the offsets have changed
+     * @param groups the share for groups, in whose parts it keeps how the offsets have changed
      */
     public ClusterOffsets(
-            OffsetFeature feature, Fleet fleet, TrafficSource traffic, Mode mode, HeapShare share, ModelClock clock) {
+            OffsetFeature feature, Fleet fleet, TrafficSource traffic, Mode mode, HeapShare groups, ModelClock clock) {
         this.feature = feature;
         this.tracker = feature.tracker();
         this.fleet = fleet;
         this.traffic = traffic;
         this.mode = mode;
+        HeapShare share = groups.part(HeapPart.PROGRESS);
         this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
-        this.ledgers = new Ledgers(share.part(HeapPart.LEDGERS), clock);
+        this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
         this.recall = new StoppedGroupRecall(tracker, fleet, mode, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));

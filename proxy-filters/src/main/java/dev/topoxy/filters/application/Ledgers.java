@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** The {@link Ledger} of each application of a cluster. One thread updates them, while others read. */
 public final class Ledgers {
-    private static final int SHARE_BYTES_PER_PARTITION = 500;
+    private static final int SHARE_BYTES_PER_PARTITION = 700;
 
     /** So many partitions fit into a checkpoint. */
     private static final int MAX_SAVED = 1_000;

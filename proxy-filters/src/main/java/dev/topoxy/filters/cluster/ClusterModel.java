@@ -4,7 +4,6 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
@@ -117,7 +116,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 newSources(),
                 fleet,
                 seen,
-                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share.part(HeapPart.PROGRESS), clock),
+                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share, clock),
                 share,
                 clock);
         Optional<RiskChecks> risks = setup.hasReaders()

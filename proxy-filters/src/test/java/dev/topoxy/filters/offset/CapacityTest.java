@@ -14,7 +14,7 @@ class CapacityTest {
     private static final double GROUPS_SHARE = 1536L * 1024 * 1024 * 0.35 * 0.10;
 
     @ParameterizedTest
-    @EnumSource(names = {"OFFSETS", "PROGRESS", "SUMMARIES"})
+    @EnumSource(names = {"OFFSETS", "PROGRESS", "LEDGERS", "SUMMARIES"})
     void applications_with_five_threads_of_four_tasks_fit(HeapPart part) {
         Simulation world = new Simulation();
         Simulation.Proxy other = world.new Proxy();

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.offset;
 
-import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.Application;
@@ -96,8 +95,7 @@ final class Simulation implements BrokerQueries {
 
             ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
             TrafficSource seen = TrafficSource.sharing(traffic, fleet);
-            ClusterOffsets cluster =
-                    new ClusterOffsets(offsets, fleet, seen, mode, share.part(HeapPart.PROGRESS), clock);
+            ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)
                     .store(new StoredGroups(stored), 0, new TopologySummaryCache(share, new Throttle()))
