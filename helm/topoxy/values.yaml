@@ -165,6 +165,8 @@ upstream:
 admin:
   # Port for health checks, metrics, the API and the web page.
   port: 9190
+  # Address of the page in the browser, for links in alerts. Defaults to `oauth2Proxy.url`.
+  url: ""
   # `all`, or `own` to serve only the applications that connect through the pod. Set `own` for sidecars.
   applications: all
   # Secret with the administrator's token. By default, the token is the pod's `metadata.uid`. Set a Secret if others can
@@ -301,9 +303,17 @@ networkPolicy:
   monitoring: []
   # Peers that may connect to oauth2-proxy, such as your ingress controller. If empty, all peers are allowed.
   users: []
-  # Peers that the pods may connect to, in addition to DNS: the brokers, and the provider of oauth2-proxy. If empty, all
-  # peers are allowed.
+  # Peers that the pods may connect to, in addition to DNS: the brokers, webhooks, and the provider of oauth2-proxy.
+  # If empty, all peers are allowed.
   brokers: []
+
+webhook:
+  # Secret with the URLs of webhooks. Several proxies need `viewer.enabled`. See docs/alerts.md.
+  existingSecret: ""
+  # Key of the URL for applications without a route. Empty for none.
+  key: url
+  # Webhooks of teams, such as `{applications: [orders-*], key: orders}`.
+  routes: []
 
 monitoring:
   # Also scrapes `/metrics/applications`, the lag and rates of applications. Set `monitoring.token` too.
@@ -358,7 +368,7 @@ viewer:
   # account, labels, annotations, node selector and tolerations of gateway pods.
   enabled: false
   # The viewer's own `existingSecret`, `key`, `tokensSecret`, `tokens`, `sso`, `allowedHosts` and `tls`, as in `admin`.
-  # If you set any, it inherits only `port`, `open` and `tls` from `admin`.
+  # If you set any, it inherits only `port`, `url`, `open` and `tls` from `admin`.
   admin: {}
   # Values of `store` that differ for the viewer, such as its own user in `sasl`.
   store: {}

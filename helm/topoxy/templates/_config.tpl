@@ -14,6 +14,9 @@
 {{- with .Values.admin.sso -}}
 {{- $_ := deepCopy . | set $admin "sso" -}}
 {{- end -}}
+{{- with .Values.admin.url | default (ternary (.Values.oauth2Proxy).url "" (eq (toString (.Values.oauth2Proxy).enabled) "true")) -}}
+{{- $_ := set $admin "url" . -}}
+{{- end -}}
 {{- with .Values.admin.allowedHosts -}}
 {{- $_ := set $admin "allowed.hosts" . -}}
 {{- end -}}
@@ -47,7 +50,10 @@
 {{- if not $gateway -}}
 {{- $_ := set $own "mode" .Values.mode -}}
 {{- end -}}
-{{- mergeOverwrite $shutdown (deepCopy .Values.settings) $own | toYaml }}
+{{- with include "topoxy.config.webhook" . | fromYaml -}}
+{{- $_ := set $own "webhook" . -}}
+{{- end -}}
+{{- mergeOverwrite $shutdown (omit (deepCopy .Values.settings) "webhook") $own | toYaml }}
 {{- end }}
 
 {{/* A native sidecar needs no delay, because Kubernetes stops it after the application. */}}

@@ -96,6 +96,7 @@ runAsGroup: 65532
 - name: TOPOXY_SSO_PASSWORD
   {{- dict "key" "password" "Values" .Values | include "topoxy.oauth2Proxy.secret" | nindent 2 }}
 {{- end }}
+{{- include "topoxy.webhookEnv" . }}
 {{- with include "topoxy.warnings" (.Parent | default .) }}
 - name: TOPOXY_STARTUP_WARNINGS
   value: {{ toJson . }}

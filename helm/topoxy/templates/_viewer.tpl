@@ -4,7 +4,7 @@
 {{- $values := mergeOverwrite (deepCopy .Values) (pick $viewer "store" "upstream") -}}
 {{- $admin := omit $values.admin "applications" -}}
 {{- if include "topoxy.viewerHasOwnAdmin" . -}}
-{{- $admin = mergeOverwrite (pick $admin "port" "open" "tls") (dict "key" "token") ($viewer.admin | default dict) -}}
+{{- $admin = mergeOverwrite (pick $admin "port" "url" "open" "tls") (dict "key" "token") ($viewer.admin | default dict) -}}
 {{- end -}}
 {{- $_ := set $values "admin" $admin -}}
 {{- $_ := set $values "mode" "viewer" -}}

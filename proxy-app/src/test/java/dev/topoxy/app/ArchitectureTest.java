@@ -122,6 +122,7 @@ class ArchitectureTest {
     @ArchTest
     static void each_feature_only_depends_on_those_below_it(JavaClasses classes) {
         List<String> topDown = Stream.of(
+                        "alert",
                         "cluster",
                         "timeline",
                         "risk",
@@ -157,6 +158,7 @@ class ArchitectureTest {
     static final ArchRule the_model_takes_all_time_and_threads_from_its_runner = noClasses()
             .that()
             .resideInAnyPackage(Stream.of(
+                            "alert",
                             "cluster",
                             "timeline",
                             "risk",

@@ -36,7 +36,7 @@ class TopoxyTest {
     void help_fits_a_screen_and_has_an_example() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString().lines())
-                .hasSizeLessThanOrEqualTo(24)
+                .hasSizeLessThanOrEqualTo(25)
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
         assertThat(out.toString())
                 .contains("topoxy --bootstrap-servers broker1:9092 --discover")

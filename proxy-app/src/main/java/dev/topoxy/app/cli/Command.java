@@ -11,7 +11,8 @@ import org.apache.commons.cli.Options;
 /** A command such as {@code topoxy health}: it queries a running proxy or broker, prints the result and exits. */
 public abstract class Command {
     private final String name;
-    private final String summary; private PrintWriter err = new PrintWriter(Writer.nullWriter());
+    private final String summary;
+    private PrintWriter err = new PrintWriter(Writer.nullWriter());
 
     /**
      * @param summary what the command does, in one line
@@ -24,7 +25,8 @@ public abstract class Command {
     /** Returns all commands in the order of the help. */
     static List<Command> all() {
         return List.of(
-                new AuditCommand(), new TopCommand(),
+                new AuditCommand(),
+                new TopCommand(),
                 new ExplainCommand(),
                 new GroupsCommand(),
                 GroupDocumentCommand.describe(),
@@ -32,6 +34,7 @@ public abstract class Command {
                 new CheckTopologyCommand(),
                 new PublishTopologyCommand(),
                 new DoctorCommand(),
+                new TestWebhookCommand(),
                 new HealthCommand(),
                 new PingCommand());
     }

@@ -110,6 +110,13 @@ public final class RunOptions {
         return loader.fromOptions(settings);
     }
 
+    /** Returns whether {@link #load} reads a file or its content in the environment, instead of options. */
+    boolean hasFile(Map<String, String> environment) {
+        return configFile().isPresent()
+                || (settings().isEmpty()
+                        && !environment.getOrDefault(CONFIG_VARIABLE, "").isBlank());
+    }
+
     /** Returns the installation directory, against which relative paths in the configuration are resolved. */
     public static Path home() {
         return Path.of(System.getProperty("topoxy.home", "")).toAbsolutePath();
@@ -120,7 +127,7 @@ public final class RunOptions {
         return """
             Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE
                    topoxy audit|top|explain|groups|describe|diff|check-topology|publish-topology
-                   topoxy doctor|health|ping|completion [bash|zsh]
+                   topoxy doctor|health|ping|test-webhook|completion [bash|zsh]
             A Kafka proxy that shows what your Kafka Streams applications are doing. Commands have a --help.
             """ + CommandArguments.help(ALL) + """
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190

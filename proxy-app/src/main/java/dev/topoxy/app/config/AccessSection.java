@@ -42,7 +42,7 @@ final class AccessSection {
             ConfigKey.required("role", Types.oneOf(Role.class), "Each role includes those before it.");
     private static final ConfigKey<List<String>> APPLICATIONS = ConfigKey.optional(
             "applications",
-            new ListOf<>(new Single<>("a pattern like orders-*", Types.NON_EMPTY_TEXT.parser())),
+            Types.APPLICATION_PATTERNS,
             "all",
             "Applications for which the role applies. `*` stands for any text.");
 

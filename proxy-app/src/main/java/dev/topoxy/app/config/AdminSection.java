@@ -4,12 +4,16 @@ import dev.topoxy.app.config.ValueType.Single;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
+import dev.topoxy.filters.alert.PageLinks;
 import dev.topoxy.filters.fleet.Mode;
 import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The settings of the admin server. It must be protected if other machines can access it. */
 final class AdminSection {
@@ -25,6 +29,11 @@ final class AdminSection {
             "127.0.0.1:9190",
             "Address for health checks, metrics, the API and the web page. `none` disables them. The environment "
                     + "variable `" + LISTEN_VARIABLE + "` changes the default.");
+    private static final ConfigKey<URI> URL = ConfigKey.optional(
+            "url",
+            Types.httpUrl("https://topoxy.example.com"),
+            "from `listen`",
+            "Address of the web page in a browser, for the links in [alerts](alerts.md).");
     private static final ConfigKey<AdminConfig.Open> OPEN = ConfigKey.of(
             "open",
             Types.oneOf(AdminConfig.Open.class),
@@ -56,6 +65,7 @@ final class AdminSection {
             "Health checks, metrics, the API and the web page. See [Admin " + "port](security.md#admin-port).",
             List.of(
                     LISTEN,
+                    URL,
                     AccessSection.ADMIN_TOKEN,
                     AccessSection.PUBLISH,
                     OPEN,
@@ -79,6 +89,35 @@ final class AdminSection {
                 access,
                 admin.getOrDefault(OPEN),
                 admin.get(ALLOWED_HOSTS).orElse(List.of()));
+    }
+
+    /** Returns where users open the web page. Behind a wildcard address, that is probably where clients connect. */
+    static Optional<PageLinks> readPage(SectionReader admin, AdminConfig config, List<ClusterConfig> clusters) {
+        Optional<URI> url = admin.get(URL);
+        if (url.filter(each -> each.getRawQuery() != null || each.getRawFragment() != null)
+                .isPresent()) {
+            admin.error(URL, "contains '?' or '#': remove that part");
+        }
+        return url.or(() -> config.listen().flatMap(listen -> guessPage(listen, config, clusters)))
+                .map(PageLinks::new);
+    }
+
+    private static Optional<URI> guessPage(HostPort listen, AdminConfig config, List<ClusterConfig> clusters) {
+        String host = Stream.of(
+                        Stream.of(listen.host()),
+                        config.allowedHosts().stream(),
+                        clusters.stream()
+                                .map(cluster -> cluster.listen().advertised().host()))
+                .flatMap(hosts -> hosts)
+                .filter(each -> !PortSet.isWildcard(each))
+                .findFirst()
+                .orElse("localhost");
+        try {
+            return Optional.of(
+                    new URI((config.tls().isPresent() ? "https://" : "http://") + new HostPort(host, listen.port())));
+        } catch (URISyntaxException e) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<HostPort> listen(SectionReader admin, Map<String, String> environment) {

@@ -14,7 +14,8 @@ public enum CommandLineSetting {
     TOPOLOGY_PLUGIN("--topology-plugin", "PLUGIN", "memory (default), file, kafka, none or a class."),
     MAX_BYTES("--max-bytes", "BYTES", "Largest topology description. Default: 358400"),
     ADMIN_LISTEN("--admin-listen", "HOST:PORT", "Web page, API, metrics. Default: 127.0.0.1:9190"),
-    ADMIN_PUBLISH("--admin-publish", "WHO", "anyone: accept topologies without a token.");
+    ADMIN_PUBLISH("--admin-publish", "WHO", "anyone: accept topologies without a token."),
+    WEBHOOK_URL("--webhook-url", "URL", "Gets a message for each problem, such as Slack's.");
 
     private final String option;
     private final String placeholder;
@@ -61,6 +62,7 @@ public enum CommandLineSetting {
             case MAX_BYTES -> TopologySection.MAX_BYTES;
             case ADMIN_LISTEN -> AdminSection.LISTEN;
             case ADMIN_PUBLISH -> AccessSection.PUBLISH;
+            case WEBHOOK_URL -> WebhookSection.URL;
         };
     }
 
@@ -73,6 +75,7 @@ public enum CommandLineSetting {
             case BROKER_PORTS -> ClusterSection.BROKERS;
             case TOPOLOGY_PLUGIN, MAX_BYTES -> TopologySection.SECTION;
             case ADMIN_LISTEN, ADMIN_PUBLISH -> AdminSection.SECTION;
+            case WEBHOOK_URL -> WebhookSection.SECTION;
         };
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.app.config;
 
+import dev.topoxy.filters.alert.AlertSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Loads a configuration from a file, from text or from command line options. */
 public final class ConfigLoader {
@@ -75,6 +77,16 @@ public final class ConfigLoader {
     /** Creates a configuration with one cluster from command line options. */
     public ProxyConfig fromOptions(Map<CommandLineSetting, String> options) throws InvalidConfigException {
         return read(written(ProxySection.SECTION, options), new ConfigErrors());
+    }
+
+    /** Returns the webhook in the options or the environment, for a command that needs no cluster. */
+    public AlertSettings webhookFromOptions(Map<CommandLineSetting, String> options) throws InvalidConfigException {
+        ConfigErrors errors = new ConfigErrors();
+        SectionReader root = SectionReader.of(written(ProxySection.SECTION, options), home, checksFiles, errors);
+        AlertSettings alerts = new AlertSettings(
+                Optional.empty(), WebhookSection.read(root.section(WebhookSection.SECTION), environment));
+        errors.throwIfAny(Optional.empty());
+        return alerts;
     }
 
     private ProxyConfig read(ConfigNode root, ConfigErrors errors) throws InvalidConfigException {

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A section with the settings of an HTTP server that Topoxy sends data to. */
 final class EndpointSettings {
@@ -53,11 +55,23 @@ final class EndpointSettings {
      * @param more the other settings of the section
      */
     EndpointSettings(String path, String help, String example, List<ConfigKey<?>> more) {
-        url = ConfigKey.required("url", Types.HTTP_URL, "URL that receives POST requests, such as `" + example + "`.");
+        this(
+                path,
+                help,
+                ConfigKey.required(
+                        "url", Types.HTTP_URL, "URL that receives POST requests, such as `" + example + "`."),
+                more,
+                List.of());
+    }
+
+    /** Defines a section with its own setting for the URL, and with further sections. */
+    EndpointSettings(String path, String help, ConfigKey<URI> url, List<ConfigKey<?>> more, List<Section> inner) {
+        this.url = url;
         tls = TlsSection.httpClient(path + ".tls");
         List<ConfigKey<?>> keys = new ArrayList<>(List.of(url, TOKEN, USERNAME, PASSWORD, HEADERS, PROXY, TIMEOUT));
         keys.addAll(more);
-        section = new Section(path, help, keys, List.of(tls));
+        section = new Section(
+                path, help, keys, Stream.concat(Stream.of(tls), inner.stream()).toList());
     }
 
     Section section() {
@@ -66,17 +80,26 @@ final class EndpointSettings {
 
     /** Reads the settings. Returns empty if the URL is missing or invalid. */
     Optional<HttpEndpoint> read(SectionReader reader) {
+        return read(reader, reader.get(url), HttpEndpoint::withoutQuery);
+    }
+
+    /**
+     * Reads the settings for a URL that may come from elsewhere.
+     *
+     * @param name returns what logs show instead of the URL
+     */
+    Optional<HttpEndpoint> read(SectionReader reader, Optional<URI> address, Function<URI, String> name) {
         Map<String, String> headers = headers(reader);
         var tlsSettings = reader.optionalSection(tls).map(TlsSection::readHttpClient);
         Optional<HostPort> proxy = reader.get(PROXY);
         Duration timeout = reader.getOrDefault(TIMEOUT);
-        Optional<URI> address = reader.get(url);
+
         if (tlsSettings.isPresent()
                 && address.filter(each -> each.getScheme().equalsIgnoreCase("http"))
                         .isPresent()) {
             reader.error(url, "does not use TLS, but the section tls is set: use an https URL, or remove that section");
         }
-        return address.map(each -> new HttpEndpoint(each, headers, tlsSettings, proxy, timeout));
+        return address.map(each -> new HttpEndpoint(each, name.apply(each), headers, tlsSettings, proxy, timeout));
     }
 
     private static Map<String, String> headers(SectionReader reader) {

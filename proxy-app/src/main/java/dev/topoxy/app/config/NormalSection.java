@@ -26,10 +26,8 @@ final class NormalSection {
             .map(NormalSection::word)
             .toList();
 
-    static final ConfigKey<List<String>> APPLICATIONS = ConfigKey.required(
-            "applications",
-            new ListOf<>(new Single<>("a pattern like orders-*", Types.NON_EMPTY_TEXT.parser())),
-            "`*` stands for any text.");
+    static final ConfigKey<List<String>> APPLICATIONS =
+            ConfigKey.required("applications", Types.APPLICATION_PATTERNS, "`*` stands for any text.");
     static final ConfigKey<List<String>> CLUSTERS = ConfigKey.optional(
             "clusters", new ListOf<>(Types.NON_EMPTY_TEXT), "all", "Names of the clusters in which the entry applies.");
     static final ConfigKey<Duration> MAX_DELAY = ConfigKey.optional(

@@ -2,6 +2,7 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
+import dev.topoxy.filters.alert.AlertSettings;
 import dev.topoxy.filters.fleet.Mode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ public record ProxyConfig(
         DrainSettings drain,
         AdminConfig admin,
         ServedApplications served,
+        AlertSettings alerts,
         List<String> warnings) {
 
     public ProxyConfig {

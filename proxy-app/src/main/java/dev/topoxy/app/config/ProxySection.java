@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.ClientLimits;
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.core.server.TcpTimeouts;
+import dev.topoxy.filters.alert.AlertSettings;
 import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.fleet.Mode;
 import io.netty.util.internal.PlatformDependent;
@@ -167,7 +168,13 @@ final class ProxySection {
                     EVENT_LOOP_THREADS,
                     SHUTDOWN_DELAY,
                     SHUTDOWN_DEADLINE),
-            List.of(AdminSection.SECTION, LIMITS, TCP, ClusterSection.SECTION, NormalSection.SECTION));
+            List.of(
+                    AdminSection.SECTION,
+                    LIMITS,
+                    TCP,
+                    ClusterSection.SECTION,
+                    NormalSection.SECTION,
+                    WebhookSection.SECTION));
 
     private ProxySection() {}
 
@@ -200,6 +207,15 @@ final class ProxySection {
         }
         AdminSection.checkApplications(adminSection, admin, mode, configs);
         checkConflicts(clusters, admin);
+        SectionReader webhook = root.section(WebhookSection.SECTION);
+        AlertSettings alerts = new AlertSettings(
+                AdminSection.readPage(adminSection, admin, configs), WebhookSection.read(webhook, environment));
+        if (mode == Mode.SIDECAR
+                && !alerts.routes().isEmpty()
+                && configs.stream().anyMatch(ClusterConfig::hasSharedStore)) {
+            webhook.warn(
+                    "each sidecar of an application sends the same messages, and none does after they have all stopped: set the webhook only in a viewer");
+        }
         environment
                 .getOrDefault(WARNINGS_VARIABLE, "")
                 .lines()
@@ -214,6 +230,7 @@ final class ProxySection {
                 drain,
                 admin,
                 served,
+                alerts,
                 errors.warnings());
     }
 

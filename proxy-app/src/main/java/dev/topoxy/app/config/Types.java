@@ -45,7 +45,10 @@ final class Types {
 
     static final Single<Path> FILE = new Single<>("a file", Path::of);
 
-    static final Single<URI> HTTP_URL = new Single<>("an http or https URL", Types::httpUrl);
+    static final Single<URI> HTTP_URL = httpUrl("https://catalog.example/api/v1/lineage");
+
+    static final ValueType<List<String>> APPLICATION_PATTERNS =
+            new ListOf<>(new Single<>("a pattern like orders-*", NON_EMPTY_TEXT.parser()));
 
     static final Single<HostPort> HOST_PORT = new Single<>("host:port", Types::hostPort);
 
@@ -151,13 +154,17 @@ final class Types {
         return parsed;
     }
 
-    private static URI httpUrl(String text) {
+    /** Returns the type of URLs. Its messages show the example, and never the value. */
+    static Single<URI> httpUrl(String example) {
+        return new Single<>("an http or https URL", text -> httpUrl(text, example));
+    }
+
+    private static URI httpUrl(String text, String example) {
         URI url;
         try {
             url = new URI(text);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(
-                    "is not a URL: use a value like https://catalog.example/api/v1/lineage", e);
+            throw new IllegalArgumentException("is not a URL: use a value like " + example, e);
         }
         if (url.getRawUserInfo() != null) {
             throw new IllegalArgumentException("contains a user name or password: set username and password instead");
@@ -168,8 +175,7 @@ final class Types {
             throw new IllegalArgumentException("has '_' in its host name, which Java does not allow: use another name");
         }
         if (!http || url.getHost() == null || url.getPort() == 0 || url.getPort() > 65535) {
-            throw new IllegalArgumentException(
-                    "is not an http or https URL: use a value like https://catalog.example/api/v1/lineage");
+            throw new IllegalArgumentException("is not an http or https URL: use a value like " + example);
         }
         return url;
     }

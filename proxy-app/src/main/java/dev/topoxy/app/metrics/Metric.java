@@ -213,6 +213,12 @@ public enum Metric {
             "Current problems of applications, by kind. See [Problems](problems.md).",
             "cluster",
             "kind"),
+    WEBHOOK_MESSAGES(
+            "topoxy_webhook_messages",
+            Kind.COUNTER,
+            "Messages for webhooks that were `sent`, `rejected` by the receiver, or `dropped` from a full queue.",
+            "cluster",
+            "result"),
     DESCRIPTIONS("topoxy_descriptions", Kind.GAUGE, "Groups with a stored description.", "cluster"),
     DESCRIPTIONS_BYTES(
             "topoxy_descriptions_bytes",

@@ -1,5 +1,6 @@
 package dev.topoxy.app.startup;
 
+import dev.topoxy.app.Topoxy;
 import dev.topoxy.app.api.Health;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
@@ -12,12 +13,15 @@ import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
 import dev.topoxy.app.metrics.TelemetryMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
+import dev.topoxy.app.metrics.WebhookMetrics;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.server.ClusterSettings;
+import dev.topoxy.filters.alert.AlertSettings;
+import dev.topoxy.filters.alert.Webhooks;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.cluster.ClusterModel;
 import dev.topoxy.filters.cluster.ModelSettings;
@@ -39,12 +43,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects the model of one cluster to the outside: the relay, the brokers, the description store and the metrics.
  * One thread configures and closes this object, while others use the features and collect the metrics.
  */
 final class ClusterFeatures implements MetricSource, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
 
     /** The features as the relay sees them. It replaces the connections of a cluster when these settings change. */
     private record Wiring(
@@ -73,6 +81,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final TopologyMetrics topologyMetrics;
     private final TelemetryMetrics telemetryMetrics;
     private final ClusterModel model;
+    private final Webhooks webhooks;
     private final AdminConnection brokers;
     private final ReloadableService store;
 
@@ -100,7 +109,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         ModelSetup setup = new ModelSetup(
                 name,
                 proxy.mode(),
-                hasAdminPort,
+                hasAdminPort || !proxy.alerts().routes().isEmpty(),
                 proxy.served() == ServedApplications.OWN,
                 heap.groups(),
                 heap.telemetry(),
@@ -108,6 +117,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 topologyMetrics,
                 telemetryMetrics);
         model = new ClusterModel(setup, new AdminQueries(brokers), TaskRunner.SYSTEM);
+        webhooks = new Webhooks(name, model::applications, heap.admin(), TaskRunner.SYSTEM);
         store = new ReloadableService(name, topologyMetrics, heap.store(), heap.groups());
     }
 
@@ -134,7 +144,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     }
 
     /** Applies settings with which the {@link #store} has been started. */
-    void configure(ClusterConfig next) {
+    void configure(ClusterConfig next, AlertSettings alerts) {
         config = next;
         store.settle(next.serviceSetup());
         brokers.configure(Optional.of(next.access()).filter(any -> next.queries()));
@@ -148,12 +158,19 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty(),
                 next.exportDiscovered(),
                 next.norms()));
+        webhooks.configure(alerts);
+        if (!alerts.routes().isEmpty() && applications().isEmpty()) {
+            log.warn(
+                    "Cluster '{}': the webhook gets nothing, because Topoxy has started as a plain relay. Restart it.",
+                    name);
+        }
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),
                         next.topologyDescription().map(any -> new DeploymentMetrics(name, model.deployments())),
                         next.telemetry().map(any -> telemetryMetrics),
-                        applications().map(GroupCatalogMetrics::new))
+                        applications().map(GroupCatalogMetrics::new),
+                        alerts.routes().stream().findAny().map(any -> new WebhookMetrics(name, webhooks)))
                 .<MetricSource>flatMap(Optional::stream)
                 .toList();
     }
@@ -218,6 +235,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /** Closes the plugin. Filters of connections that are still open return errors that clients retry. */
     @Override
     public void close() {
+        webhooks.close();
         model.close();
         brokers.configure(Optional.empty());
         brokers.close();

@@ -21,6 +21,7 @@ import dev.topoxy.core.server.ProxyServer;
 import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsReloader;
+import dev.topoxy.filters.alert.AlertSettings;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
@@ -105,7 +106,7 @@ public final class RunningProxy implements AutoCloseable {
         startStores(clusters);
         // The API and metrics must be complete before clients can connect.
         addMetrics();
-        switchTo(clusters);
+        switchTo(clusters, started.alerts());
         if (started.mode() != Mode.VIEWER) {
             server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
         }
@@ -196,13 +197,13 @@ public final class RunningProxy implements AutoCloseable {
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(next);
         if (server.isEmpty()) {
             startStores(clusters);
-            switchTo(clusters);
+            switchTo(clusters, next.alerts());
             return;
         }
         try (ProxyServer.Update update =
                 server.get().prepare(relaySettings(clusters), next.relay().limits())) {
             startStores(clusters);
-            switchTo(clusters);
+            switchTo(clusters, next.alerts());
             update.commit(next.drain().deadline());
         }
         throttle.setMaxPausePerMinute(next.gcPausePerMinute());
@@ -245,13 +246,13 @@ public final class RunningProxy implements AutoCloseable {
         }
     }
 
-    private void switchTo(Map<ClusterFeatures, ClusterConfig> clusters) {
+    private void switchTo(Map<ClusterFeatures, ClusterConfig> clusters, AlertSettings alerts) {
         List<ClusterFeatures> removed =
                 features.stream().filter(each -> !clusters.containsKey(each)).toList();
         features = List.copyOf(clusters.keySet());
         removed.forEach(each -> each.removeFrom(health));
         removed.forEach(ClusterFeatures::close);
-        clusters.forEach(ClusterFeatures::configure);
+        clusters.forEach((each, config) -> each.configure(config, alerts));
         features.forEach(each -> each.addTo(health));
 
         List<Applications> served =

@@ -37,6 +37,10 @@ public final class Summary {
                         + listen + "/"
                         + config.admin().tls().map(Summary::clientCertificates).orElse("")
                         + logins(config.admin().access())));
+        config.alerts()
+                .routes()
+                .forEach(route -> sentences.add(
+                        route.endpoint() + ": gets the problems of " + String.join(", ", route.applications())));
         return sentences;
     }
 

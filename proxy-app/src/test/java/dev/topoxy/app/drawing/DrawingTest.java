@@ -9,6 +9,7 @@ import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
+import dev.topoxy.filters.alert.ChatText;
 import dev.topoxy.filters.testkit.RandomTopology;
 import dev.topoxy.filters.testkit.Topologies;
 import java.io.PrintWriter;
@@ -282,5 +283,8 @@ class DrawingTest {
         assertThat(image.source()).matches("[ -~\n]*");
         assertThat(image.texts("//title")).contains(shown + "\ufffd\ufffd", shown);
         assertThat(image.texts("//img")).isEmpty();
+        assertThat(ChatText.escape(HOSTILE + " <!channel> @here [page](https://example.com)", 1_000))
+                .startsWith("&lt;img")
+                .doesNotContain("<", ">", "\u0000", "\u202e", "@here", "](", "://");
     }
 }

@@ -44,14 +44,14 @@ class ClusterFeaturesTest {
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20, config.mode()), false, summaries)) {
-                cluster.configure(on);
+                cluster.configure(on, config.alerts());
                 join(cluster.relaySettings(on).features());
                 MemberHistory before = memberHistory(cluster);
                 assertThat(before.runs()).hasSize(1);
 
-                cluster.configure(config(broker, false).clusters().get(0));
+                cluster.configure(config(broker, false).clusters().get(0), config.alerts());
                 assertThat(cluster.applications()).isEmpty();
-                cluster.configure(on);
+                cluster.configure(on, config.alerts());
 
                 assertThat(memberHistory(cluster)).isEqualTo(before);
             }
@@ -65,7 +65,7 @@ class ClusterFeaturesTest {
             ClusterConfig off = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(off, config, Heap.of(256 << 20), true, summaries)) {
-                cluster.configure(off);
+                cluster.configure(off, config.alerts());
 
                 join(cluster.relaySettings(off).features());
 
@@ -83,7 +83,7 @@ class ClusterFeaturesTest {
             ClusterConfig on = config.clusters().get(0);
             var summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
             try (var cluster = new ClusterFeatures(on, config, Heap.of(256 << 20), false, summaries)) {
-                cluster.configure(on);
+                cluster.configure(on, config.alerts());
                 Feature features = cluster.relaySettings(on).features();
                 join(features);
                 join(features, "denied", Errors.GROUP_AUTHORIZATION_FAILED);

@@ -34,7 +34,9 @@ public enum HeapPart {
     OTLP_QUEUE("telemetry", 12),
 
     TOPOLOGY_SUMMARIES("admin", 25),
-    DRAWINGS("admin", 12);
+    DRAWINGS("admin", 12),
+    ALERTS("admin", 12, Loss.OWN_GROUPS, "Webhooks may not be told about some problems"),
+    WEBHOOK_QUEUE("admin", 12);
 
     /** What it means if something does not fit into a part. */
     enum Loss {

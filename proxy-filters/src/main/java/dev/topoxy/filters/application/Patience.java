@@ -84,7 +84,13 @@ public enum Patience {
             "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),
     EVENT_SHOWN(
             Duration.ofSeconds(30),
-            "An event that is over, such as the death of a thread, is reported at least this long.");
+            "An event that is over, such as the death of a thread, is reported at least this long."),
+
+    // Webhooks.
+    FIRST_MESSAGE(Duration.ofSeconds(6), "A new problem is sent."),
+    NEXT_MESSAGE(Duration.ofSeconds(30), "A change or a recovery is sent."),
+    SAME_OUTAGE(Duration.ofMinutes(5), "Applications that lose or regain brokers within this time share one message."),
+    BEFORE_START(Duration.ofHours(1), "A problem that began longer before Topoxy started is not sent.");
 
     private final Duration duration;
     private final String meaning;

@@ -163,10 +163,14 @@ public final class Applications {
     }
 
     public Status status(Application application) {
-        return ifVisible(application.name(), () -> status(application.name()), Status.UNKNOWN);
+        return status(application.name());
     }
 
-    private Status status(String name) {
+    public Status status(String name) {
+        return ifVisible(name, () -> statusOfVisible(name), Status.UNKNOWN);
+    }
+
+    private Status statusOfVisible(String name) {
         Severity worst = problems(name).stream()
                 .map(problem -> problem.kind().severity())
                 .min(Comparator.naturalOrder())

@@ -300,7 +300,8 @@ public record Problem(
         return kind == Kind.FALLING_BEHIND || (kind == Kind.NO_PROGRESS && subject.equals(LagDiagnosis.BLOCKED));
     }
 
-    boolean isSameAs(Problem other) {
+    /** Returns whether both describe the same problem, possibly at different times. */
+    public boolean isSameAs(Problem other) {
         return kind == other.kind && subject.equals(other.subject);
     }
 

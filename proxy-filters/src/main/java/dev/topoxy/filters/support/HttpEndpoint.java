@@ -15,13 +15,19 @@ import java.util.Optional;
 /**
  * An HTTP server that Topoxy sends data to, and how to reach it.
  *
+ * @param name how logs call it. Must not contain a secret part of the URL
  * @param headers the headers of each request, such as credentials; never logged
  * @param tls trusted CAs and the client's certificate; empty for Java's defaults
  * @param proxy the HTTP proxy; empty for the one in Java's system properties, if any
  * @param timeout the time limit for a complete exchange
  */
 public record HttpEndpoint(
-        URI url, Map<String, String> headers, Optional<TlsSettings> tls, Optional<HostPort> proxy, Duration timeout) {
+        URI url,
+        String name,
+        Map<String, String> headers,
+        Optional<TlsSettings> tls,
+        Optional<HostPort> proxy,
+        Duration timeout) {
 
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -31,7 +37,12 @@ public record HttpEndpoint(
 
     /** Returns an endpoint that is reached with Java's defaults. */
     public static HttpEndpoint of(URI url, Map<String, String> headers, Duration timeout) {
-        return new HttpEndpoint(url, headers, Optional.empty(), Optional.empty(), timeout);
+        return new HttpEndpoint(url, withoutQuery(url), headers, Optional.empty(), Optional.empty(), timeout);
+    }
+
+    /** Returns a URL without its query, which may contain a key. */
+    public static String withoutQuery(URI url) {
+        return url.toString().split("\\?", 2)[0];
     }
 
     /** Reads the TLS files. The client follows no redirects, because they could send credentials to another server. */
@@ -46,9 +57,8 @@ public record HttpEndpoint(
         return client.build();
     }
 
-    /** Returns the URL without its query, which may contain a key. */
     @Override
     public String toString() {
-        return url.toString().split("\\?", 2)[0];
+        return name;
     }
 }

@@ -3,23 +3,14 @@ package dev.topoxy.filters.support;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
-import dev.topoxy.core.tls.TlsFileException;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +53,7 @@ public final class HttpWorker<T> implements AutoCloseable {
     private record Queued<T>(T item, long bytes) {}
 
     private final Target target;
+    private final HttpPoster poster;
     private final Backoff backoff;
     private final HeapShare share;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
@@ -72,9 +64,6 @@ public final class HttpWorker<T> implements AutoCloseable {
     /** The number of failed attempts in a row. Only the thread of the worker uses it. */
     private int failures;
 
-    /** Only the thread of the worker uses it. */
-    private @Nullable HttpClient client;
-
     /**
      * Creates a worker without a thread or a connection.
      *
@@ -82,6 +71,7 @@ public final class HttpWorker<T> implements AutoCloseable {
      */
     public HttpWorker(Target target, Backoff backoff, HeapShare share) {
         this.target = target;
+        this.poster = new HttpPoster(target.endpoint, target.headers);
         this.backoff = backoff;
         this.share = share;
     }
@@ -190,38 +180,17 @@ public final class HttpWorker<T> implements AutoCloseable {
     }
 
     private HttpReply exchange(byte[] body) throws InterruptedException {
-        HttpEndpoint endpoint = target.endpoint;
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(endpoint.url()).POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        endpoint.headers().forEach(request::setHeader);
-        target.headers.forEach(request::setHeader);
         try {
-            if (client == null) {
-                client = endpoint.newClient();
-            }
-            CompletableFuture<HttpResponse<HttpReply>> pending = client.sendAsync(request.build(), HttpReply::read);
-            try {
-                return pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                        .body();
-            } finally {
-                pending.cancel(true);
-            }
-        } catch (IOException | ExecutionException | TimeoutException e) {
-            Throwable cause = e instanceof ExecutionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
+            return poster.post(body);
+        } catch (IOException e) {
             warnings.warn(
                     "unavailable",
                     "Cluster '{}': cannot send {} to {} ({}). Retrying.{}",
                     target.clusterName,
                     target.content,
-                    endpoint,
-                    cause instanceof TlsFileException
-                            ? String.valueOf(cause.getMessage())
-                            : cause.getClass().getSimpleName(),
-                    cause instanceof SSLException ? " Check the settings in tls, such as the truststore." : "");
-            if (endpoint.tls().isPresent()) {
-                // The next client reads the files again, which may have a renewed certificate.
-                client = null;
-            }
+                    target.endpoint,
+                    e.getMessage(),
+                    HttpPoster.advice(e));
             return HttpReply.NONE;
         }
     }

@@ -1,0 +1,72 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.filters.alert.AlertSettings.Route;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The settings of webhooks. Their URLs are secrets, so messages only name the setting. */
+final class WebhookSection {
+
+    /** Contains the default of {@code webhook.url}. */
+    private static final String URL_VARIABLE = "TOPOXY_WEBHOOK_URL";
+
+    private static final ValueType<URI> URL_TYPE = Types.httpUrl("https://chat.example.com/hooks/KEY");
+
+    static final ConfigKey<URI> URL = ConfigKey.optional(
+            "url",
+            URL_TYPE,
+            "`" + URL_VARIABLE + "`",
+            "URL for the applications that no route matches. It is never logged.");
+    private static final ConfigKey<URI> ROUTE_URL =
+            ConfigKey.required("url", URL_TYPE, "URL for these applications. Best set as `${VARIABLE}`.");
+    private static final ConfigKey<List<String>> APPLICATIONS =
+            ConfigKey.required("applications", Types.APPLICATION_PATTERNS, "`*` stands for any text.");
+
+    private static final EndpointSettings ROUTES = new EndpointSettings(
+            "webhook.routes[]",
+            "Webhooks of teams. The first route that matches an application applies.",
+            ROUTE_URL,
+            List.of(APPLICATIONS),
+            List.of());
+    private static final EndpointSettings DEFAULT = new EndpointSettings(
+            "webhook", "Messages about problems. See [Alerts](alerts.md).", URL, List.of(), List.of(ROUTES.section()));
+
+    static final Section SECTION = DEFAULT.section();
+
+    private WebhookSection() {}
+
+    /** Returns the routes, of which the last may match all applications. */
+    static List<Route> read(SectionReader webhook, Map<String, String> environment) {
+        List<Route> routes = new ArrayList<>();
+        List<SectionReader> written = webhook.sections(ROUTES.section());
+        if (written.isEmpty()) {
+            webhook.node("routes")
+                    .filter(node -> node instanceof ConfigNode.Scalar || node instanceof ConfigNode.Mapping)
+                    .ifPresent(node -> webhook.error(
+                            node.origin(),
+                            "routes",
+                            "is not a list: begin each route with a dash, like '- applications: orders-*'"));
+        }
+        for (SectionReader route : written) {
+            List<String> applications = route.get(APPLICATIONS).orElse(List.of());
+            ROUTES.read(route, route.get(ROUTE_URL), url -> route.path() + ".url")
+                    .ifPresent(endpoint -> routes.add(new Route(applications, endpoint)));
+        }
+        Optional<URI> url = url(webhook, environment);
+        if (url.isEmpty() && !webhook.hasErrors() && SECTION.keys().stream().anyMatch(webhook::has)) {
+            webhook.warn(
+                    "has settings for a URL, but no url: set it, or move them to the routes, which inherit nothing");
+        }
+        DEFAULT.read(webhook, url, any -> "webhook.url")
+                .ifPresent(endpoint -> routes.add(new Route(List.of("*"), endpoint)));
+        return routes;
+    }
+
+    private static Optional<URI> url(SectionReader webhook, Map<String, String> environment) {
+        String variable = environment.getOrDefault(URL_VARIABLE, "");
+        return webhook.has(URL) || variable.isBlank() ? webhook.get(URL) : webhook.parse(URL, URL_VARIABLE, variable);
+    }
+}

@@ -1,0 +1,15 @@
+package dev.topoxy.app.metrics;
+
+import dev.topoxy.filters.alert.Delivery;
+import dev.topoxy.filters.alert.Webhooks;
+
+/** Reports what has become of the messages about one cluster. */
+public record WebhookMetrics(String cluster, Webhooks webhooks) implements MetricSource {
+
+    @Override
+    public void collect(Samples out) {
+        for (Delivery result : Delivery.values()) {
+            out.add(Metric.WEBHOOK_MESSAGES, webhooks.count(result), cluster, result);
+        }
+    }
+}

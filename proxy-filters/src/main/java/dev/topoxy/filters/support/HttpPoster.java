@@ -1,0 +1,75 @@
+package dev.topoxy.filters.support;
+
+import dev.topoxy.core.tls.TlsFileException;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Sends POST requests to one server, and waits for each response. Not thread-safe. */
+@NullMarked
+public final class HttpPoster {
+
+    private final HttpEndpoint endpoint;
+    private final Map<String, String> headers;
+    private @Nullable HttpClient client;
+
+    /**
+     * Creates a poster without a connection.
+     *
+     * @param headers the headers that the protocol needs
+     */
+    public HttpPoster(HttpEndpoint endpoint, Map<String, String> headers) {
+        this.endpoint = endpoint;
+        this.headers = headers;
+    }
+
+    /**
+     * Sends one request.
+     *
+     * @throws IOException if there is no response. Its message names the reason, and never contains the URL
+     */
+    public HttpReply post(byte[] body) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(endpoint.url()).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        endpoint.headers().forEach(request::setHeader);
+        headers.forEach(request::setHeader);
+        try {
+            if (client == null) {
+                client = endpoint.newClient();
+            }
+            CompletableFuture<HttpResponse<HttpReply>> pending = client.sendAsync(request.build(), HttpReply::read);
+            try {
+                return pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                        .body();
+            } finally {
+                pending.cancel(true);
+            }
+        } catch (IOException | ExecutionException | TimeoutException e) {
+            if (endpoint.tls().isPresent()) {
+                // The next client reads the files again, which may have a renewed certificate.
+                client = null;
+            }
+            Throwable cause = e instanceof ExecutionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
+            throw new IOException(
+                    cause instanceof TlsFileException
+                            ? cause.getMessage()
+                            : cause.getClass().getSimpleName(),
+                    cause);
+        }
+    }
+
+    /** Returns a sentence after a space if a failure of {@link #post} has a likely fix, and otherwise nothing. */
+    public static String advice(IOException failure) {
+        return failure.getCause() instanceof SSLException ? " Check the settings in tls, such as the truststore." : "";
+    }
+}
