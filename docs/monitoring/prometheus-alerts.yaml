@@ -84,6 +84,11 @@ groups:
         annotations:
           summary: "A new version of an application in cluster {{ $labels.cluster }} was rejected because its topology changed"
           description: "The log of the proxy and of the application contain the reason. See docs/deploying.md."
+      - alert: TopoxyWebhookLosesMessages
+        expr: sum by (instance, cluster) (increase(topoxy_webhook_messages_total{result!="sent"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages about cluster {{ $labels.cluster }} did not reach a webhook. The log of {{ $labels.instance }} names it."
       - alert: TopoxyRequestsWaitForHeap
         expr: topoxy_decode_waiting > 0
         for: 5m
@@ -103,9 +108,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses more than 90 % of its heap. Raise -Xmx."
   # Scrape /metrics/applications of every proxy, and of the viewer if you run sidecars. Without that, the alerts about
-  # problems name the proxy instead of the application, and also fire for effects. All proxies must use the same name
-  # for a cluster.
+  # problems name the proxy instead of the application, lack the fix, and also fire for effects. All proxies must use the
+  # same name for a cluster. Clients choose the names of groups, so annotations replace what a chat could interpret.
   - name: topoxy-applications
+    interval: 15s
     rules:
       # Problems that no proxy knows to be the effect of another one.
       - record: topoxy:causes
@@ -115,53 +121,109 @@ groups:
       # Applications that are stopped or late.
       - record: topoxy:delayed
         expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|deployment_refused"})
-      # Kinds of problems that only /metrics shows.
-      - record: topoxy:unnamed_problems
-        expr: max by (instance, cluster, kind) (topoxy_application_problems) > 0 unless on (cluster, kind) topoxy_application_problem_active
-      # Fires after five minutes. The offset keeps that time from starting again when another problem takes the lead.
-      - alert: TopoxyApplicationDelayed
+      # The leading problem of an application that has been delayed for 30 seconds. Unlike "for", the offset does not
+      # start again when another problem takes the lead. A dead thread gets more time, because it may be replaced.
+      - record: topoxy:found
+        labels: {urgency: critical}
         expr: >-
           max by (cluster, group, kind) (topoxy:causes{role="leading"})
-          and on (cluster, group) (topoxy:delayed and topoxy:delayed offset 4m)
-          or topoxy:unnamed_problems{kind!~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|restoring|deployment_.*"}
-          and topoxy:unnamed_problems offset 4m
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: '{{ or $labels.group "An application" }} in cluster {{ $labels.cluster }} is delayed: {{ $labels.kind }}'
-          description: '{{ with $labels.group }}`topoxy explain {{ . }}`{{ else }}The web page of {{ $labels.instance }}{{ end }} shows the cause and the fix.'
-      - alert: TopoxyApplicationProblem
+          and on (cluster, group) topoxy:delayed
+          and on (cluster, group) (
+            topoxy_application_problem_active{severity="critical", kind!~"records_lost|deployment_refused|thread_died"} offset 30s
+            or topoxy:delayed offset 2m
+            or topoxy:open{urgency="critical"})
+      - record: topoxy:found
+        labels: {urgency: warning}
         expr: >-
           max by (cluster, group, kind) (topoxy:causes{severity="warning"})
           unless on (cluster, group, kind) (topoxy:causes{role="leading"} and on (cluster, group) topoxy:delayed)
+      # Applications whose status is known. The value is the start time of the oldest proxy that knows it.
+      - record: topoxy:known
+        expr: >-
+          min by (cluster, group) (topoxy_application_proxy_start_time_seconds
+          and ignoring (status) topoxy_application_status{status!="unknown"})
+      # A firing alert stays until its application is healthy, or a proxy that had seen the problem no longer reports it.
+      # So a restart of Topoxy resolves nothing. After 30 minutes without a status, the application has probably been removed.
+      - record: topoxy:held
+        expr: >-
+          topoxy:open
+          and on (cluster, group, kind) ALERTS{alertname=~"TopoxyApplicationDelayed|TopoxyApplicationProblem", alertstate="firing"}
+          and on (cluster, group) max_over_time(topoxy:known[30m])
+          unless on (cluster, group) topoxy_application_status{status="healthy"}
+          unless (topoxy:open >= on (cluster, group) group_left topoxy:known)
+      # Problems that are found or held, with the value of topoxy:known when they were found. A restarted proxy may only
+      # see the effect of a held one.
+      - record: topoxy:open
+        expr: >-
+          (topoxy:found * on (cluster, group) group_left topoxy:known or topoxy:found)
+          unless (topoxy:found{kind=~"stopped|no_progress|falling_behind"} and on (cluster, group, urgency) topoxy:held)
+          or topoxy:held
+      # The last explanation of each problem that may have an alert.
+      - record: topoxy:explanations
+        expr: >-
+          max by (cluster, group, kind, title, text, command, url) (topoxy_application_problem_info)
+          or on (cluster, group, kind) (topoxy:explanations and on (cluster, group, kind) (topoxy:open or topoxy:causes))
+      # Kinds of problems that only /metrics shows. Their alerts stay while the proxy is down, and five minutes longer.
+      - record: topoxy:unnamed_problems
+        expr: >-
+          max by (instance, cluster, kind) (topoxy_application_problems) > 0
+          unless on (cluster, kind) (topoxy_application_problem_active or topoxy:open)
+          or topoxy:unnamed_problems
+          and on (instance, cluster, kind) ALERTS{alertname=~"TopoxyApplicationDelayed|TopoxyApplicationProblem", alertstate="firing"}
+          and on (instance) max_over_time(process_start_time_seconds[30m])
+          unless on (instance) time() - process_start_time_seconds > 300
+      - alert: TopoxyApplicationDelayed
+        expr: >-
+          max by (cluster, group, kind) (topoxy:open{urgency="critical"})
+          or topoxy:unnamed_problems{kind!~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|restoring|deployment_.*"}
+          and topoxy:unnamed_problems offset 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ or (reReplaceAll `[^\pL\pN_.-]` "?" $labels.group) "An application" }} in cluster {{ $labels.cluster }} is delayed: {{ $labels.kind }}'
+          description: >-
+            {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
+            {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}{{ with reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }}`topoxy explain {{ . }}`{{ else }}The web page of {{ $labels.instance }}{{ end }} shows the cause and the fix.{{ end }}
+          url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
+      - alert: TopoxyApplicationProblem
+        expr: >-
+          max by (cluster, group, kind) (topoxy:open{urgency="warning"})
           or topoxy:unnamed_problems{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks"}
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ or $labels.group "An application" }} in cluster {{ $labels.cluster }} has the problem {{ $labels.kind }}'
-          description: '{{ with $labels.group }}`topoxy explain {{ . }}`{{ else }}The web page of {{ $labels.instance }}{{ end }} shows the cause and the fix.'
+          summary: '{{ or (reReplaceAll `[^\pL\pN_.-]` "?" $labels.group) "An application" }} in cluster {{ $labels.cluster }} has the problem {{ $labels.kind }}'
+          description: >-
+            {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
+            {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}{{ with reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }}`topoxy explain {{ . }}`{{ else }}The web page of {{ $labels.instance }}{{ end }} shows the cause and the fix.{{ end }}
+          url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
       - alert: TopoxyApplicationLostRecords
         expr: max by (cluster, group, kind) (topoxy:causes{kind="records_lost"}) or topoxy:unnamed_problems{kind="records_lost"}
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'Records in cluster {{ $labels.cluster }} were deleted before {{ or $labels.group "an application" }} read them'
-          description: "The timeline of the application names the partitions."
-      # An application that catches up has no problem, but its results are late. Set the wait that you can accept.
+          summary: 'Records in cluster {{ $labels.cluster }} were deleted before {{ or (reReplaceAll `[^\pL\pN_.-]` "?" $labels.group) "an application" }} read them'
+          description: >-
+            {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
+            {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}The timeline of the application names the partitions.{{ end }}
+          url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
+      # An application that catches up has no problem, but its results are late. Set the wait that you can accept. While
+      # the lag is unknown, a firing alert keeps the last one.
       - alert: TopoxyApplicationBehind
         expr: >-
-          max by (cluster, group) (topoxy_application_lag_seconds) > 1800
-          unless on (cluster, group) (topoxy:delayed or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
+          (max by (cluster, group) (topoxy_application_lag_seconds)
+            or max by (cluster, group) (last_over_time(topoxy_application_lag_seconds[30m]))
+            and on (cluster, group) ALERTS{alertname="TopoxyApplicationBehind", alertstate="firing"}) > 1800
+          unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Records have waited {{ $value | humanizeDuration }} for {{ $labels.group }} in cluster {{ $labels.cluster }}"
+          summary: 'Records have waited {{ $value | humanizeDuration }} for {{ reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }} in cluster {{ $labels.cluster }}'
       - alert: TopoxyApplicationLagUnknown
         expr: sum by (cluster, group) (topoxy_application_lag_unknown_partitions) > 0 unless on (cluster, group) topoxy:delayed
         for: 30m
         labels: {severity: info}
         annotations:
-          summary: "The lag of {{ $labels.group }} in cluster {{ $labels.cluster }} is unknown for {{ $value }} of its partitions"
+          summary: 'The lag of {{ reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }} in cluster {{ $labels.cluster }} is unknown for {{ $value }} of its partitions'
           description: "The web page says why, and how Topoxy can get it."
   # Former names of two alerts above, for routes and silences that use them. If you have none, remove this group, or
   # route deprecated="true" to a receiver without notifications.

@@ -260,11 +260,9 @@ class CommandsIT {
     void prometheus_accepts_the_configurations_and_alerts() throws IOException {
         shell.assumeInstalled("prometheus");
         shell.write("topoxy-token", "secret");
-        shell.run("cp \"$ROOT\"/docs/monitoring/prometheus-alerts.yaml alerts.yaml");
+        shell.run("cp \"$ROOT\"/docs/monitoring/prometheus-alerts.yaml .");
         for (String configuration : ExampleKind.PROMETHEUS.texts()) {
-            shell.write(
-                    "prometheus.yml",
-                    configuration.replaceAll("[\\w.-]+:9190", "127.0.0.1:9190") + "rule_files: [alerts.yaml]\n");
+            shell.write("prometheus.yml", configuration.replaceAll("[\\w.-]+:\\d{4}", "127.0.0.1:" + FreePorts.one()));
             shell.startServer("prometheus --web.listen-address 127.0.0.1:" + FreePorts.one(), "Server is ready")
                     .stop();
         }

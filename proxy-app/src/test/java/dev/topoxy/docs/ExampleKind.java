@@ -53,6 +53,9 @@ public enum ExampleKind {
 
     /** Its address and its value are requested by LagIT. */
     SCALER("yaml", "triggers:.*"),
+    /** Used by AlertsIT. */
+    ALERTMANAGER("yaml", "route:.*"),
+
     // KubernetesIT
     POD_ACCESS("sh", "kubectl .*(port-forward|exec) .*"),
     HELM_INSTALL("sh", "helm install .*"),

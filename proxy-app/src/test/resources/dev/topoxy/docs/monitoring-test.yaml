@@ -1,5 +1,6 @@
 # Unit tests for promtool. MonitoringTest supplies the rule files, in which panel:TITLE records the query of a panel.
 rule_files: [alerts.yaml, panels.yaml]
+evaluation_interval: 15s
 tests:
   - name: one gateway names the leading problem, and not its effects
     interval: 1m
@@ -12,14 +13,15 @@ tests:
       - {series: 'topoxy_application_problems{instance="a",cluster="c",kind="record_too_large"}', values: 1x21 0x10}
       - {series: 'topoxy_application_problems{instance="a",cluster="c",kind="stopped"}', values: 1x21 0x10}
     alert_rule_test:
-      - {eval_time: 4m, alertname: TopoxyApplicationDelayed}
-      - eval_time: 5m
+      - {eval_time: 15s, alertname: TopoxyApplicationDelayed}
+      - eval_time: 30s
         alertname: TopoxyApplicationDelayed
         exp_alerts:
           - exp_labels: {cluster: c, group: orders, kind: record_too_large, severity: critical}
             exp_annotations:
               summary: "orders in cluster c is delayed: record_too_large"
               description: "`topoxy explain orders` shows the cause and the fix."
+              url: ""
     promql_expr_test:
       - {eval_time: 20m, expr: count(ALERTS), exp_samples: [{value: 1}]}
       - {eval_time: 21m, expr: ALERTS}
@@ -78,14 +80,15 @@ tests:
       - {series: 'topoxy_application_problems{instance="b",cluster="c",kind="stopped"}', values: 0 0 0 1x10}
       - {series: 'topoxy_application_problems{instance="b",cluster="c",kind="fenced"}', values: 0x10}
     alert_rule_test:
-      - {eval_time: 4m, alertname: TopoxyApplicationDelayed}
-      - eval_time: 5m
+      - {eval_time: 45s, alertname: TopoxyApplicationDelayed}
+      - eval_time: 1m
         alertname: TopoxyApplicationDelayed
         exp_alerts:
           - exp_labels: {instance: a, cluster: c, kind: stopped, severity: critical}
             exp_annotations:
               summary: "An application in cluster c is delayed: stopped"
               description: The web page of a shows the cause and the fix.
+              url: ""
     promql_expr_test:
       - eval_time: 5m
         expr: panel:problems_of_applications
@@ -121,3 +124,89 @@ tests:
       - eval_time: 1m
         expr: panel:time_behind
         exp_samples: [{labels: 'panel:time_behind{cluster="c",group="orders",topic="in"}', value: 3600}]
+
+  - name: an alert carries the fix and the link, also through a restart after which the proxy only sees the effect
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="access_denied",severity="critical",role="leading"}', values: 1x4 stale}
+      - {series: 'topoxy_application_problem_info{instance="a",cluster="c",group="orders",kind="access_denied",title="No access",text="Allow it.",command="kafka-acls.sh --add",url="https://t/#/orders"}', values: 1x4 stale}
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="stopped",severity="critical",role="leading"}', values: _x10 1x49 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="critical"}', values: 1x4 stale _x4 1x49 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="unknown"}', values: _x8 1 1 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="healthy"}', values: _x60 1x5}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 1000x4 stale _ _ 2000x57}
+    alert_rule_test:
+      - eval_time: 55m
+        alertname: TopoxyApplicationDelayed
+        exp_alerts:
+          - exp_labels: {cluster: c, group: orders, kind: access_denied, severity: critical}
+            exp_annotations:
+              summary: "orders in cluster c is delayed: access_denied"
+              description: "No access. Allow it. Run: `kafka-acls.sh --add` https://t/#/orders"
+              url: https://t/#/orders
+    promql_expr_test:
+      # One sample for each evaluation since the alert began to fire.
+      - {eval_time: 59m, expr: 'sum(count_over_time(ALERTS{alertstate="firing"}[1h]))', exp_samples: [{value: 235}]}
+      - {eval_time: 60m, expr: 'count by (kind) (ALERTS{alertstate="firing"})'}
+
+  - name: without a restart, the alert follows the leading problem, and stays for 30 minutes without a status
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="access_denied",severity="critical",role="leading"}', values: 1x4 stale}
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="stopped",severity="critical",role="leading"}', values: _x5 1x4 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="critical"}', values: 1x9 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="unknown"}', values: _x10 1x40}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 1000x50}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="access_denied"}', value: 1}]}
+      - {eval_time: 5m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
+      - {eval_time: 39m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
+      - {eval_time: 41m, expr: 'count by (kind) (ALERTS{alertstate="firing"})'}
+
+  - name: a replaced thread raises no alert, even if the status is unknown afterwards
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="thread_died",severity="critical",role="leading"}', values: 1 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="critical"}', values: 1 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="unknown"}', values: _ 1x10}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 1000x10}
+    promql_expr_test:
+      - {eval_time: 10m, expr: 'count_over_time(ALERTS[1h])'}
+
+  - name: a warning and a long wait stay while the proxy is down
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="records_dropped",severity="warning",role="leading"}', values: 1x20 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="warning"}', values: 1x20 stale}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 1000x20 stale}
+      - {series: 'topoxy_application_lag_seconds{instance="a",cluster="c",group="bills",topic="in"}', values: 3600x20 stale}
+    promql_expr_test:
+      - eval_time: 40m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TopoxyApplicationProblem"}', value: 1}
+          - {labels: '{alertname="TopoxyApplicationBehind"}', value: 1}
+
+  - name: an alert that names the proxy stays until the restarted one has had time to learn
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problems{instance="a",cluster="c",kind="stopped"}', values: 1x9 stale _ 0x10}
+      - {series: 'process_start_time_seconds{instance="a"}', values: 0x9 stale _ 720x10}
+    promql_expr_test:
+      - {eval_time: 11m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
+      - {eval_time: 17m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
+      - {eval_time: 18m, expr: 'count by (kind) (ALERTS{alertstate="firing"})'}
+
+  - name: the name of a group mentions nobody
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="<!here> @all",kind="stopped",severity="critical",role="leading"}', values: 1x2}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: TopoxyApplicationDelayed
+        exp_alerts:
+          - exp_labels: {cluster: c, group: "<!here> @all", kind: stopped, severity: critical}
+            exp_annotations:
+              summary: "??here???all in cluster c is delayed: stopped"
+              description: "`topoxy explain ??here???all` shows the cause and the fix."
+              url: ""

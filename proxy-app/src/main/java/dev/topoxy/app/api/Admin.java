@@ -12,6 +12,7 @@ import dev.topoxy.app.http.Route;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.PrometheusExport;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.alert.PageLinks;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.telemetry.TelemetrySettings;
 import dev.topoxy.filters.version.NotAvailableException;
@@ -53,6 +54,7 @@ public final class Admin implements AutoCloseable {
     private final Drawings drawings;
     private final AtomicBoolean drawingsPrepared = new AtomicBoolean();
     private volatile List<Applications> applications = List.of();
+    private volatile Optional<PageLinks> page = Optional.empty();
 
     private Admin(AdminServer server, Heap heap, Health health, Metrics metrics) {
         this.heap = heap;
@@ -101,6 +103,11 @@ public final class Admin implements AutoCloseable {
         checkBrokers(clusters);
     }
 
+    /** Sets the links that the metrics of problems carry. */
+    public void linkTo(Optional<PageLinks> next) {
+        page = next;
+    }
+
     /** Applies changed tokens and roles. Reads the files of tokens again, so it may block. */
     public void configure(AdminConfig config) {
         server.configure(config);
@@ -138,12 +145,12 @@ public final class Admin implements AutoCloseable {
     }
 
     /** Returns the route for the Prometheus metrics of the clusters that export them. */
-    private static Route applicationMetrics(Clusters clusters, Set<String> exported) {
+    private Route applicationMetrics(Clusters clusters, Set<String> exported) {
         return Route.get("/metrics/applications", request -> {
             List<Applications> visible = clusters.all(request).stream()
                     .filter(cluster -> exported.contains(cluster.groups().cluster()))
                     .toList();
-            return AdminResponse.text(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(visible, out));
+            return AdminResponse.text(Metrics.CONTENT_TYPE, out -> PrometheusExport.write(visible, page, out));
         });
     }
 

@@ -1,18 +1,23 @@
 package dev.topoxy.app.metrics;
 
+import dev.topoxy.filters.alert.ChatText;
+import dev.topoxy.filters.alert.PageLinks;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.TaskTime;
 import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,11 +33,13 @@ import org.apache.kafka.common.TopicPartition;
  * Writes the live metrics of applications in the Prometheus text format. Values are summed over members and tasks, so
  * that a rebalance does not create new time series. Only stream time is by task. Writes one group at a time, so that the memory does not depend on
  * the number of groups. Exports only what clients have reported to this proxy, and the partitions that it answers for,
- * so that Prometheus can add up all proxies. Only problems are those of whole applications.
+ * so that Prometheus can add up all proxies. Only problems and the status are those of whole applications.
  */
 public final class PrometheusExport {
 
     private static final double MILLIS_PER_SECOND = 1_000;
+
+    private static final int MAX_LABEL_CHARS = 1_000;
 
     private PrometheusExport() {}
 
@@ -123,7 +130,19 @@ public final class PrometheusExport {
         PROBLEM(
                 "problem_active",
                 "1 for each kind of problem that an application has. Several proxies may export the same one.",
-                Family::problems);
+                Family::problems),
+        PROBLEM_INFO(
+                "problem_info",
+                "1 for each problem that is no effect of another. Its labels explain it, and change every five minutes.",
+                Family::explanations),
+        STATUS(
+                "status",
+                "1 for the status of an application. Several proxies may export it.",
+                (cluster, group) -> Map.of(label("status", cluster.status(group)), 1.0)),
+        PROXY_START(
+                "proxy_start_time_seconds",
+                "Time at which this proxy started, in seconds since 1970. The alert rules notice a restart by it.",
+                (cluster, group) -> Map.of("", (double) cluster.startedAt().getEpochSecond()));
 
         private final String metric;
         private final String help;
@@ -170,6 +189,39 @@ public final class PrometheusExport {
                 values.put(label("kind", kind) + label("severity", kind.severity()) + label("role", role), 1.0);
             }
             return values;
+        }
+
+        /** Alertmanager passes these texts on to chats as they are. */
+        private static Map<String, Double> explanations(Applications cluster, String group) {
+            List<Problem> problems = cluster.steadyProblems(group);
+            Map<Kind, Problem> byKind = new EnumMap<>(Kind.class);
+            problems.stream()
+                    .filter(problem ->
+                            !problem.kind().isEffectOf(problems.get(0).kind()))
+                    .forEach(problem -> byKind.putIfAbsent(problem.kind(), problem));
+            Map<String, Double> values = new TreeMap<>();
+            byKind.forEach((kind, problem) -> values.put(
+                    label("kind", kind)
+                            + label("title", ChatText.escape(problem.title(), MAX_LABEL_CHARS))
+                            + label("text", ChatText.escape(problem.text(), MAX_LABEL_CHARS))
+                            + label(
+                                    "command",
+                                    problem.command()
+                                            .flatMap(ChatText::verbatim)
+                                            .orElse("")),
+                    1.0));
+            return values;
+        }
+
+        /** Returns the groups that may have values. A viewer knows the status of those whose clients it never sees. */
+        private Collection<String> groups(Applications cluster) {
+            if (this == STATUS || this == PROXY_START) {
+                return cluster.followedGroups();
+            }
+            Set<String> groups = new TreeSet<>(cluster.metrics().groupIdsForExport());
+            groups.addAll(cluster.groupsWithOffsets());
+            groups.addAll(cluster.groupsWithProblems());
+            return groups;
         }
 
         private static Values byTopic(Function<GroupOffsets, OptionalDouble> value) {
@@ -223,18 +275,18 @@ public final class PrometheusExport {
     }
 
     /** Writes the metrics of all clusters. */
-    public static void write(Collection<Applications> clusters, PrintWriter out) {
+    public static void write(Collection<Applications> clusters, Optional<PageLinks> page, PrintWriter out) {
         for (Family family : Family.values()) {
             String type = family.metric.endsWith("_total") ? "counter" : "gauge";
             out.append("# HELP " + family.metric + " " + family.help + "\n");
             out.append("# TYPE " + family.metric + " " + type + "\n");
             for (Applications cluster : clusters) {
-                Set<String> groups = new TreeSet<>(cluster.metrics().groupIdsForExport());
-                groups.addAll(cluster.groupsWithOffsets());
-                groups.addAll(cluster.groupsWithProblems());
-                for (String group : groups) {
-                    String series = family.metric + "{cluster=\""
-                            + escaped(cluster.groups().cluster()) + '"' + label("group", group);
+                String name = cluster.groups().cluster();
+                for (String group : family.groups(cluster)) {
+                    String link = page.filter(any -> family == Family.PROBLEM_INFO)
+                            .map(links -> label("url", links.to(name, group)))
+                            .orElse("");
+                    String series = family.metric + "{cluster=\"" + escaped(name) + '"' + label("group", group) + link;
                     family.values
                             .of(cluster, group)
                             .forEach((labels, value) -> out.append(series + labels + "} " + value + "\n"));

@@ -257,6 +257,7 @@ public final class RunningProxy implements AutoCloseable {
 
         List<Applications> served =
                 features.stream().flatMap(each -> each.applications().stream()).toList();
+        admin.ifPresent(running -> running.linkTo(alerts.page()));
         admin.ifPresent(running -> running.serve(List.copyOf(clusters.values()), served));
     }
 

@@ -2,11 +2,14 @@ package dev.topoxy.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.diagnosis.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -17,14 +20,20 @@ class PrometheusExportTest {
 
     private static final Pattern METRIC = Pattern.compile("topoxy_application_\\w+");
 
+    /** The dashboard needs no panel for what only the alert rules use. */
     @ParameterizedTest
-    @ValueSource(strings = {"applications.md", "monitoring/grafana-applications.json"})
-    void the_documentation_and_the_dashboard_contain_exactly_the_exported_metrics(String file) throws IOException {
-        List<String> named = METRIC.matcher(Files.readString(Path.of("..", "docs", file)))
-                .results()
-                .map(MatchResult::group)
-                .distinct()
-                .toList();
+    @ValueSource(
+            strings = {"applications.md", "monitoring/grafana-applications.json monitoring/prometheus-alerts.yaml"})
+    void the_documentation_and_the_monitoring_contain_exactly_the_exported_metrics(String files) throws IOException {
+        Set<String> named = new HashSet<>();
+        for (String file : files.split(" ", -1)) {
+            METRIC.matcher(Files.readString(Path.of("..", "docs", file)))
+                    .results()
+                    .map(MatchResult::group)
+                    .forEach(named::add);
+        }
+        named.remove(Metric.APPLICATION_PROBLEMS.exposedName());
+
         assertThat(named)
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(PrometheusExport.Family.values())
                         .map(PrometheusExport.Family::metric)
@@ -32,10 +41,28 @@ class PrometheusExportTest {
     }
 
     @Test
+    void causes_are_exported_with_their_fix_and_link_and_the_application_with_its_status() {
+        List<String> export = TroubledShop.export(TroubledShop.cluster());
+        Problem leading = TroubledShop.cluster().problems("shop").get(0);
+
+        assertThat(export)
+                .contains("topoxy_application_status{cluster=\"main\",group=\"shop\",status=\"critical\"} 1.0");
+        assertThat(export)
+                .filteredOn(line -> line.startsWith("topoxy_application_problem_info"))
+                .hasSize(2)
+                .first()
+                .asString()
+                .contains(
+                        "url=\"https://topoxy.example.com/#/main/applications/shop\",kind=\"instance_failed\"",
+                        leading.title(),
+                        leading.text());
+    }
+
+    @Test
     void problems_are_exported_with_their_roles() {
         String series = "topoxy_application_problem_active{cluster=\"main\",group=\"shop\",";
         assertThat(TroubledShop.export(TroubledShop.cluster()))
-                .filteredOn(line -> line.startsWith("topoxy_application_problem"))
+                .filteredOn(line -> line.startsWith("topoxy_application_problem_active"))
                 .containsExactlyInAnyOrder(
                         series + "kind=\"instance_failed\",severity=\"critical\",role=\"leading\"} 1.0",
                         series + "kind=\"thread_died\",severity=\"critical\",role=\"effect\"} 1.0",

@@ -1,6 +1,7 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.alert.PageLinks;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.cluster.StubbedModel;
 import dev.topoxy.filters.group.GroupRegistry;
@@ -10,6 +11,7 @@ import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +42,10 @@ final class TroubledShop {
     /** Returns the lines of {@code /metrics/applications}. */
     static List<String> export(Applications cluster) {
         StringWriter export = new StringWriter();
-        PrometheusExport.write(List.of(cluster), new PrintWriter(export));
+        PrometheusExport.write(
+                List.of(cluster),
+                Optional.of(new PageLinks(URI.create("https://topoxy.example.com"))),
+                new PrintWriter(export));
         return export.toString().lines().toList();
     }
 }

@@ -18,11 +18,14 @@ import dev.topoxy.filters.version.DescriptionSizes;
 import dev.topoxy.filters.version.Group;
 import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -246,6 +249,26 @@ public final class Applications {
 
     private RiskReport allRisks(Application application) {
         return ifVisible(application.name(), () -> diagnostician.risks(application), RiskReport.NONE);
+    }
+
+    /** Like {@link #problems}, with texts that only change every few minutes. */
+    public List<Problem> steadyProblems(String name) {
+        return ifVisible(name, () -> problems.reported(name), List.<Problem>of()).stream()
+                .flatMap(problem -> diagnostician.texts().of(name, problem).stream())
+                .map(problem -> groups.isRestricted() ? problem.restrictedTo(groups::shows) : problem)
+                .toList();
+    }
+
+    /** Returns when this process began to diagnose the cluster. */
+    public Instant startedAt() {
+        return diagnostician.startedAt();
+    }
+
+    /** Returns the groups that are diagnosed, without those that a sidecar only knows while someone looks. */
+    public List<String> followedGroups() {
+        Set<String> names = new TreeSet<>(snapshots.observedNames());
+        names.addAll(problems.applications());
+        return visible(names).filter(snapshots.fleet()::follows).toList();
     }
 
     /** Returns the kinds of {@link #problems}, and those that metrics show for longer so that alerts can fire. */

@@ -18,6 +18,7 @@ import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.timeline.TimelineRecorder;
 import java.util.ArrayList;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,8 @@ final class Diagnostician {
     private final ProblemTracker problems;
     private final TimelineRecorder timelines;
     private final Checkpoints checkpoints;
+    private final SteadyTexts texts;
+    private final Instant startedAt;
 
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
@@ -60,6 +63,8 @@ final class Diagnostician {
 
         problems = new ProblemTracker(cluster, share, runner.clock()::nanoTime);
         timelines = new TimelineRecorder(share, runner);
+        texts = new SteadyTexts(share, runner.clock()::nanoTime);
+        startedAt = runner.clock().instant();
         versionUpdates = runner.newQueue("versions-" + cluster);
         problems.subscribe(timelines::record);
     }
@@ -70,6 +75,14 @@ final class Diagnostician {
 
     RiskReport risks(Application application) {
         return risks.map(checks -> checks.report(application)).orElse(RiskReport.NONE);
+    }
+
+    SteadyTexts texts() {
+        return texts;
+    }
+
+    Instant startedAt() {
+        return startedAt;
     }
 
     TimelineRecorder timelines() {
