@@ -120,7 +120,7 @@ groups:
           unless on (cluster, group, kind) topoxy_application_problem_active{role="effect"}
       # Applications that are stopped or late.
       - record: topoxy:delayed
-        expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|deployment_refused"})
+        expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|deployment_refused"})
       # The leading problem of an application that has been delayed for 30 seconds. Unlike "for", the offset does not
       # start again when another problem takes the lead. A dead thread gets more time, because it may be replaced.
       - record: topoxy:found
@@ -129,7 +129,7 @@ groups:
           max by (cluster, group, kind) (topoxy:causes{role="leading"})
           and on (cluster, group) topoxy:delayed
           and on (cluster, group) (
-            topoxy_application_problem_active{severity="critical", kind!~"records_lost|deployment_refused|thread_died"} offset 30s
+            topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|deployment_refused|thread_died"} offset 30s
             or topoxy:delayed offset 2m
             or topoxy:open{urgency="critical"})
       - record: topoxy:found
@@ -175,7 +175,7 @@ groups:
       - alert: TopoxyApplicationDelayed
         expr: >-
           max by (cluster, group, kind) (topoxy:open{urgency="critical"})
-          or topoxy:unnamed_problems{kind!~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|restoring|deployment_.*"}
+          or topoxy:unnamed_problems{kind!~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|restoring|deployment_.*"}
           and topoxy:unnamed_problems offset 1m
         labels: {severity: critical}
         annotations:
@@ -205,6 +205,18 @@ groups:
           description: >-
             {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
             {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}The timeline of the application names the partitions.{{ end }}
+          url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
+      - alert: TopoxyApplicationWrongResults
+        expr: >-
+          max by (cluster, group, kind) (topoxy:causes{kind=~"changelog_lost|records_repeated|stream_time_ahead"})
+          or topoxy:unnamed_problems{kind=~"changelog_lost|records_repeated|stream_time_ahead"}
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ or (reReplaceAll `[^\pL\pN_.-]` "?" $labels.group) "An application" }} in cluster {{ $labels.cluster }} may have wrong results: {{ $labels.kind }}'
+          description: >-
+            {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
+            {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}The timeline of the application has the details.{{ end }}
           url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
       # An application that catches up has no problem, but its results are late. Set the wait that you can accept. While
       # the lag is unknown, a firing alert keeps the last one.

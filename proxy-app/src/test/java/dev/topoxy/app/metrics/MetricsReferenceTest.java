@@ -45,7 +45,8 @@ class MetricsReferenceTest {
         TelemetryMetrics telemetry = new TelemetryMetrics("main");
         telemetry.pushDropped(DropReason.MALFORMED);
         metrics.add(telemetry);
-        metrics.add(MetricsReferenceTest::otherMetrics);
+        metrics.add(new WebhookMetrics("main", new Webhooks("main", Optional::empty, HeapShare.unlimited(), TaskRunner.SYSTEM)));
+metrics.add(MetricsReferenceTest::otherMetrics);
         return metrics.scrape()
                 .lines()
                 .filter(line -> !line.startsWith("#"))
