@@ -41,16 +41,7 @@ final class WebhookSection {
     /** Returns the routes, of which the last may match all applications. */
     static List<Route> read(SectionReader webhook, Map<String, String> environment) {
         List<Route> routes = new ArrayList<>();
-        List<SectionReader> written = webhook.sections(ROUTES.section());
-        if (written.isEmpty()) {
-            webhook.node("routes")
-                    .filter(node -> node instanceof ConfigNode.Scalar || node instanceof ConfigNode.Mapping)
-                    .ifPresent(node -> webhook.error(
-                            node.origin(),
-                            "routes",
-                            "is not a list: begin each route with a dash, like '- applications: orders-*'"));
-        }
-        for (SectionReader route : written) {
+        for (SectionReader route : webhook.list(ROUTES.section())) {
             List<String> applications = route.get(APPLICATIONS).orElse(List.of());
             ROUTES.read(route, route.get(ROUTE_URL), url -> route.path() + ".url")
                     .ifPresent(endpoint -> routes.add(new Route(applications, endpoint)));

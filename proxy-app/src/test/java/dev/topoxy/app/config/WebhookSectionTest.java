@@ -56,7 +56,7 @@ class WebhookSectionTest {
         webhook.url: https://chat.example/s3cr3t key                  | is not a URL
         webhook.url: https://me:s3cr3t@chat.example/                  | set username and password instead
         webhook.routes: [{url: "https://chat.example/s3cr3t"}]        | applications is missing
-        webhook.routes: {orders: "https://chat.example/s3cr3t"}       | begin each route with a dash
+        webhook.routes: {orders: "https://chat.example/s3cr3t"}       | specify a list
         admin.url: https://topoxy.example/#/main                      | remove that part
         """)
     void errors_name_the_fix_but_not_the_url(String yaml, String fix) {

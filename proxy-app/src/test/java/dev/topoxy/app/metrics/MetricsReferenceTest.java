@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.event.CloseReason;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.alert.Webhooks;
 import dev.topoxy.filters.description.plugin.PluginOperation;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.telemetry.DropReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -45,8 +49,9 @@ class MetricsReferenceTest {
         TelemetryMetrics telemetry = new TelemetryMetrics("main");
         telemetry.pushDropped(DropReason.MALFORMED);
         metrics.add(telemetry);
-        metrics.add(new WebhookMetrics("main", new Webhooks("main", Optional::empty, HeapShare.unlimited(), TaskRunner.SYSTEM)));
-metrics.add(MetricsReferenceTest::otherMetrics);
+        metrics.add(new WebhookMetrics(
+                "main", new Webhooks("main", Optional::empty, HeapShare.unlimited(), TaskRunner.SYSTEM)));
+        metrics.add(MetricsReferenceTest::otherMetrics);
         return metrics.scrape()
                 .lines()
                 .filter(line -> !line.startsWith("#"))
