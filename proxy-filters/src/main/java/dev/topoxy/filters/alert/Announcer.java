@@ -171,7 +171,7 @@ public final class Announcer {
                 return;
             }
         }
-        if (changes.stream().noneMatch(change -> isDue(change, changes))) {
+        if (changes.stream().noneMatch(change -> patienceFor(change, changes).isOverAfter(change.lasted))) {
             return;
         }
         List<Incident> news = changes.stream()
@@ -185,16 +185,19 @@ public final class Announcer {
         }
     }
 
-    private boolean isDue(Change change, List<Change> together) {
-        boolean isUrgent = change.event == Event.STARTED
-                || change.told
-                        .filter(told -> isWorse(change.incident, told.incident))
-                        .isPresent();
-        Patience patience = isUrgent ? Patience.FIRST_MESSAGE : Patience.NEXT_MESSAGE;
-        if (change.event == Event.ENDED && change.incident.isOutage() && !isOverForAll(change, together)) {
-            patience = Patience.SAME_OUTAGE;
-        }
-        return patience.isOverAfter(change.lasted);
+    private Patience patienceFor(Change change, List<Change> together) {
+        Incident incident = change.incident;
+        return switch (change.event) {
+            case STARTED -> incident.kind().isSymptom() ? Patience.SYMPTOM_MESSAGE : Patience.FIRST_MESSAGE;
+            case CHANGED -> {
+                Incident known = change.told.orElseThrow().incident;
+                boolean isUrgent = isWorse(incident, known) || known.kind().isEffectOf(incident.kind());
+                yield isUrgent ? Patience.FIRST_MESSAGE : Patience.NEXT_MESSAGE;
+            }
+            case ENDED ->
+                incident.isOutage() && !isOverForAll(change, together) ? Patience.SAME_OUTAGE : Patience.NEXT_MESSAGE;
+            case ONGOING, TEST -> Patience.NEXT_MESSAGE;
+        };
     }
 
     private boolean isOverForAll(Change end, List<Change> ends) {
@@ -211,10 +214,12 @@ public final class Announcer {
                 .filter(told -> told.incident.isOutage());
     }
 
-    /** The previous process may have ended before it could announce a recent problem. */
+    /** The previous process may have ended before it could announce a problem. But many groups have been abandoned. */
     private boolean isNews(Change change) {
+        Problem problem = change.incident.problem();
         return change.event != Event.ONGOING
-                || !Patience.BEFORE_START.hasPassed(change.incident.problem().since(), start);
+                || problem.kind() != Kind.STOPPED
+                || !Patience.BEFORE_START.hasPassed(problem.since(), start);
     }
 
     private void remember(Change change, long nanos) {

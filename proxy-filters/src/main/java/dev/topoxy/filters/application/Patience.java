@@ -88,9 +88,10 @@ public enum Patience {
 
     // Webhooks.
     FIRST_MESSAGE(Duration.ofSeconds(6), "A new problem is sent."),
+    SYMPTOM_MESSAGE(Duration.ofSeconds(16), "The same for a problem whose cause may still appear."),
     NEXT_MESSAGE(Duration.ofSeconds(30), "A change or a recovery is sent."),
     SAME_OUTAGE(Duration.ofMinutes(5), "Applications that lose or regain brokers within this time share one message."),
-    BEFORE_START(Duration.ofHours(1), "A problem that began longer before Topoxy started is not sent.");
+    BEFORE_START(Duration.ofHours(1), "An application that stopped longer before Topoxy started is not sent.");
 
     private final Duration duration;
     private final String meaning;

@@ -141,6 +141,11 @@ public record Problem(
             return role == Role.SYMPTOM && leading.role != Role.INDEPENDENT && leading.compareTo(this) < 0;
         }
 
+        /** Returns whether another problem may turn out to be the cause of such a problem. */
+        public boolean isSymptom() {
+            return role == Role.SYMPTOM;
+        }
+
         /** Returns whether such a problem names why its application stops or slows down. */
         boolean isCause() {
             return role == Role.CAUSE;

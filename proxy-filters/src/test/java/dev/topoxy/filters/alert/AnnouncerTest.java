@@ -34,14 +34,23 @@ class AnnouncerTest {
     @Test
     void the_leading_problem_is_sent_when_it_starts_changes_and_ends() {
         fail("orders", Kind.FALLING_BEHIND);
-        assertThat(after(7)).containsExactly("STARTED orders FALLING_BEHIND CRITICAL");
+        assertThat(after(17)).containsExactly("STARTED orders FALLING_BEHIND CRITICAL");
         assertThat(after(3_600)).isEmpty();
 
         fail("orders", Kind.THROTTLED, Kind.FALLING_BEHIND);
-        assertThat(after(31)).containsExactly("CHANGED orders THROTTLED CRITICAL");
+        assertThat(after(7)).containsExactly("CHANGED orders THROTTLED CRITICAL");
 
         verdicts.put("orders", HEALTHY);
         assertThat(after(3_600)).containsExactly("ENDED orders THROTTLED CRITICAL");
+    }
+
+    @Test
+    void the_first_message_waits_for_a_cause_that_follows_its_effect() {
+        fail("orders", Kind.INSTANCE_FAILED);
+        assertThat(after(15)).isEmpty();
+
+        fail("orders", Kind.RECORD_TOO_LARGE, Kind.INSTANCE_FAILED);
+        assertThat(after(1)).containsExactly("STARTED orders RECORD_TOO_LARGE CRITICAL");
     }
 
     @Test
@@ -65,7 +74,7 @@ class AnnouncerTest {
     @Test
     void an_unknown_status_and_a_short_recovery_end_nothing() {
         fail("orders", Kind.STOPPED);
-        after(7);
+        assertThat(after(17)).hasSize(1);
 
         verdicts.put("orders", UNKNOWN);
         assertThat(after(3_600)).isEmpty();
@@ -84,7 +93,7 @@ class AnnouncerTest {
     @Test
     void a_problem_that_is_now_ignored_has_not_ended() {
         fail("orders", Kind.STOPPED);
-        after(7);
+        assertThat(after(17)).hasSize(1);
 
         verdicts.put("orders", new Announcer.Verdict(List.of(), Set.of(Kind.STOPPED), true));
         assertThat(after(600)).isEmpty();
@@ -99,7 +108,7 @@ class AnnouncerTest {
         after(5);
         fail("b", Kind.STOPPED);
 
-        assertThat(after(600)).containsExactly("STARTED a,b STOPPED CRITICAL", "STARTED c FENCED CRITICAL");
+        assertThat(after(600)).containsExactly("STARTED c FENCED CRITICAL", "STARTED a,b STOPPED CRITICAL");
     }
 
     @Test
@@ -133,9 +142,9 @@ class AnnouncerTest {
     }
 
     @Test
-    void after_a_restart_recent_problems_are_listed_once_and_all_can_end() {
+    void after_a_restart_problems_are_listed_once_without_abandoned_groups_and_all_can_end() {
         show("a", Problem.of(Kind.STOPPED, "", "", "", START.minusSeconds(20)));
-        show("b", Problem.of(Kind.NO_PROGRESS, "", "", "", START.minusSeconds(900)));
+        show("b", Problem.of(Kind.NO_PROGRESS, "", "", "", START.minus(Duration.ofDays(2))));
         show("abandoned", Problem.of(Kind.STOPPED, "", "", "", START.minus(Duration.ofDays(2))));
         assertThat(after(600)).containsExactly("ONGOING a,b STOPPED CRITICAL");
 
