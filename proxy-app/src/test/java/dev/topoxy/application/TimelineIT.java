@@ -125,8 +125,10 @@ class TimelineIT {
             other.restart();
 
             await(() -> assertThat(events(otherAdmin, application))
-                    .containsExactlyInAnyOrder("joined - 1", "problem unknown 1"));
-            assertThat(explain(otherAdmin, application, "text")).contains("timeline-missing", "No proxy saw its end.");
+                    .containsExactlyInAnyOrder("joined - 1", "problem open 1"));
+            assertThat(explain(otherAdmin, application, "text"))
+                    .contains("timeline-missing")
+                    .doesNotContain("No proxy saw its end.");
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.fleet.Shared;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -42,7 +44,8 @@ public final class ClusterOffsets {
     private final Shared<GroupOffsets> sharedByOlder;
     private final BoundedMap<String, GroupProgress> progress;
     private final Ledgers ledgers;
-    private final StoppedGroupRecall recall;
+
+    private final GroupRecall recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
 
@@ -61,7 +64,8 @@ public final class ClusterOffsets {
         HeapShare share = groups.part(HeapPart.PROGRESS);
         this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
         this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
-        this.recall = new StoppedGroupRecall(tracker, fleet, mode, clock);
+
+        this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
         shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));
         sharedByOlder = fleet.shareWithOlder(
@@ -74,6 +78,22 @@ public final class ClusterOffsets {
 
     public Ledgers ledgers() {
         return ledgers;
+    }
+
+    /** Keeps across a restart which groups have offsets, and since when their records wait. */
+    public void keepIn(Checkpoints checkpoints) {
+        checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
+    }
+
+    /** A discovered group has no facts from proxies, and is discovered again. */
+    private Optional<SavedProgress> toSave(String group) {
+        if (isDeleted(group)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(progress.get(group))
+                .filter(any -> !sources(group).merged().partitions().isEmpty())
+                .flatMap(known -> known.toSave(tracker.now()))
+                .or(() -> recall.unused(group));
     }
 
     /** Returns the groups of which this proxy itself has seen offsets. */
@@ -102,9 +122,9 @@ public final class ClusterOffsets {
     private GroupOffsets judge(Application known, GroupFacts facts) {
         GroupSituation group = new GroupSituation(known, facts, tracker.now());
         GroupProgress last = progress.get(known.name());
-        return (last == null ? new GroupProgress(group.now().millis()) : last.copy())
-                .update(group, mode, maxPartitions)
-                .offsets();
+        GroupProgress copy = last == null ? new GroupProgress(group.now().millis()) : last.copy();
+        recall.completeCopy(known.name(), copy);
+        return copy.update(group, mode, maxPartitions).offsets();
     }
 
     /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
@@ -167,6 +187,7 @@ public final class ClusterOffsets {
             tracker.deleted(name);
         } else if (fleet.follows(name)) {
             questions.put(name, result.questions().apply(sources));
+            recall.askForAges(name, result);
             forgetUnneeded(name, result.offsets(), sources);
         }
         return result.offsets();
@@ -177,6 +198,9 @@ public final class ClusterOffsets {
         GroupProgress last = progress.use(known.name());
         GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
         int before = next.size();
+        if (!facts.partitions().isEmpty()) {
+            recall.complete(known.name(), next);
+        }
         GroupProgress.Result result = next.update(group, mode, maxPartitions);
         if (next.size() == 0 && !group.hasMembers()) {
             progress.remove(known.name());
@@ -203,9 +227,15 @@ public final class ClusterOffsets {
                         .collect(Collectors.toSet()));
     }
 
-    /** Follows the stored groups that had stopped before this proxy started, unless they are among the known ones. */
-    public void recall(GroupCatalog groups, Set<String> known) {
-        recall.runIfDue(groups, known);
+    /**
+     * Follows the groups that had stopped before this proxy started.
+     *
+     * @param observed returns the groups that this proxy or another one already follows
+     * @param troubled the groups that had problems before the start
+     */
+    public void recall(
+            GroupCatalog groups, Checkpoints checkpoints, Supplier<Set<String>> observed, Set<String> troubled) {
+        recall.lookForStoppedGroups(groups, checkpoints, observed, troubled);
     }
 
     /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -31,6 +33,12 @@ final class GroupProgress {
     private final UsualDuration waitsWhileFetching;
     private final Map<String, UsualDelay> delays = new HashMap<>();
     private JobSchedule schedule = JobSchedule.NONE;
+
+    /** Those of topics that the group has not been seen to read since the start. */
+    private final Map<String, UsualDelay> restoredDelays = new HashMap<>();
+
+    private PartitionPasts pasts = new PartitionPasts();
+    private boolean hasHadMembers;
     private long stalledFrom = Uptime.NEVER;
     private long stalledTo = Uptime.NEVER;
     private long resetAt = Uptime.NEVER;
@@ -39,8 +47,13 @@ final class GroupProgress {
      * The result of an update.
      *
      * @param isDeleted whether the brokers have dropped the last committed offset of the group
+     * @param undated returns, once for each partition, the offsets of overdue records whose age only the brokers know
      */
-    record Result(GroupOffsets offsets, Function<OffsetSources, OffsetQuestions> questions, boolean isDeleted) {}
+    record Result(
+            GroupOffsets offsets,
+            Function<OffsetSources, OffsetQuestions> questions,
+            boolean isDeleted,
+            Supplier<Map<TopicPartition, Long>> undated) {}
 
     /** The milliseconds for which records had waited for a commit, while they were read and while they were fetched. */
     private record Wait(long whileReading, long whileFetching) {}
@@ -59,11 +72,13 @@ final class GroupProgress {
     synchronized GroupProgress copy() {
         GroupProgress copy = new GroupProgress(createdAt, commitWaits.copy(), waitsWhileFetching.copy());
         copy.delays.putAll(delays);
+        copy.restoredDelays.putAll(restoredDelays);
         copy.schedule = schedule;
         partitions.forEach((name, progress) -> copy.partitions.put(name, progress.copy()));
         copy.stalledFrom = stalledFrom;
         copy.stalledTo = stalledTo;
         copy.resetAt = resetAt;
+        copy.pasts = pasts.copy();
         return copy;
     }
 
@@ -71,8 +86,35 @@ final class GroupProgress {
         return partitions.size();
     }
 
+    /** Adds what an earlier run of this proxy has learned. */
+    synchronized void restore(SavedProgress saved, Uptime now) {
+        addPast(saved.waiting());
+        saved.normalDelays()
+                .forEach((topic, normal) -> restoredDelays.put(topic, UsualDelay.withNormal(normal, now.millis())));
+        saved.job().ifPresent(job -> schedule = job.schedule(now));
+    }
+
+    /** Adds what is known about the records that waited before this proxy started. */
+    synchronized void addPast(List<WaitingRecords> waiting) {
+        waiting.forEach(pasts::add);
+    }
+
+    /** Returns what a checkpoint must keep, or empty if no offset is known. */
+    synchronized Optional<SavedProgress> toSave(Uptime now) {
+        Map<String, Duration> normalDelays = new TreeMap<>();
+        delays.forEach((topic, usual) -> normalDelays.put(topic, usual.normal()));
+        return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
+                ? Optional.of(new SavedProgress(
+                        hasHadMembers,
+                        pasts.toSave(partitions, now).toList(),
+                        normalDelays,
+                        SavedProgress.Job.of(schedule, now)))
+                : Optional.empty();
+    }
+
     /** Adds the latest facts, and judges each partition. */
     synchronized Result update(GroupSituation group, Mode mode, int maxPartitions) {
+        hasHadMembers = group.hasHadMembers();
         PartitionSelection selection = new PartitionSelection(group, partitions);
         List<ReadPartition> selected =
                 selection.partitions(mode).limit(maxPartitions + 1L).toList();
@@ -82,6 +124,9 @@ final class GroupProgress {
         delays.keySet()
                 .retainAll(read.stream().map(each -> each.facts().topic()).collect(Collectors.toSet()));
 
+        read.forEach(
+                each -> Optional.ofNullable(restoredDelays.remove(each.facts().topic()))
+                        .ifPresent(usual -> delays.put(each.facts().topic(), usual)));
         CommitRhythm rhythm = CommitRhythm.of(commitWaits, waitsWhileFetching);
         List<Wait> waits = new ArrayList<>();
         List<PartitionFigures> figures = read.stream()
@@ -97,7 +142,12 @@ final class GroupProgress {
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
                 sources -> new MissingOffsets(group, rhythm, sources).questions(figures, followedFor),
-                read.isEmpty() && !group.hasMembers() && selection.hasLostCommits());
+                read.isEmpty() && !group.hasMembers() && selection.hasLostCommits(),
+                () -> takeUndated(figures));
+    }
+
+    private synchronized Map<TopicPartition, Long> takeUndated(List<PartitionFigures> figures) {
+        return pasts.takeQuestions(figures);
     }
 
     /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
@@ -140,6 +190,7 @@ final class GroupProgress {
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             noteDelay(partition.facts().topic(), delay.getAsLong(), progress.movedAt());
         }
+        pasts.applyTo(progress, partition.name(), group);
         return figures;
     }
 

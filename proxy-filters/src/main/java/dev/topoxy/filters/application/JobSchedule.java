@@ -21,7 +21,7 @@ record JobSchedule(long startedAt, long seenAt, boolean hasFinished, List<Cycle>
 
     private static final int CYCLES = 4;
 
-    /** A run and the pause after it, in milliseconds. */
+    /** A run and the pause after it, in milliseconds. Checkpoints contain this record. */
     record Cycle(long run, long pause) {}
 
     /**

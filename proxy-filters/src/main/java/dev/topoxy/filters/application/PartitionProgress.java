@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -223,6 +222,11 @@ final class PartitionProgress {
         since.computeIfPresent(condition, (same, start) -> Math.max(start, time));
     }
 
+    /** Records that a condition, if it holds, has held since a time at least. */
+    void notAfter(Condition condition, long time) {
+        since.computeIfPresent(condition, (same, start) -> Math.min(start, time));
+    }
+
     boolean holds(Condition condition) {
         return since.containsKey(condition);
     }
@@ -266,6 +270,11 @@ final class PartitionProgress {
     /** Returns the position of the group when it was first seen. */
     long firstOffset() {
         return firstOffset;
+    }
+
+    /** Returns whether the group has not got past the records that were there when the log was first seen. */
+    boolean isAmongFirstRecords() {
+        return offset >= 0 && firstEnd - offset > Position.LIKELY_MARKERS;
     }
 
     Move lastMove() {

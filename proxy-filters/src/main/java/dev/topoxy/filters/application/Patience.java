@@ -76,6 +76,7 @@ public enum Patience {
     RELAPSE(
             Duration.ofMinutes(2),
             "The same for a problem that has returned within this time, so that it does not flap."),
+    INHERITED(Duration.ofHours(1), "A problem from before a restart of Topoxy ends, unless it is found again."),
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
 
     AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),

@@ -14,6 +14,12 @@ record UsualDelay(long shortest, long shortestBefore, long since) {
         return new UsualDelay(waited, waited, now);
     }
 
+    /** Returns the usual delay that has a {@link #normal} one, which was learned before this proxy started. */
+    static UsualDelay withNormal(Duration normal, long now) {
+        long waited = normal.toMillis() * 2 / 3;
+        return of(waited, now).after(waited, now);
+    }
+
     /** Returns what is usual after a record was processed that had waited for some time. */
     UsualDelay after(long waited, long now) {
         return Patience.DELAY_KEPT.isOverAfter(Duration.ofMillis(now - since))

@@ -91,9 +91,14 @@ public final class Checkpoints {
         return store.isPresent();
     }
 
+    /** Returns whether there is a store to which no other proxy writes. */
+    public boolean hasOwnStore() {
+        return store.filter(open -> !open.isShared()).isPresent();
+    }
+
     /** Returns whether all checkpoints in the store concern this proxy. A sidecar leaves those of other applications alone. */
     public boolean restoresAll() {
-        return mode != Mode.SIDECAR || store.filter(GroupRecords::isShared).isEmpty();
+        return mode != Mode.SIDECAR || hasOwnStore();
     }
 
     /**

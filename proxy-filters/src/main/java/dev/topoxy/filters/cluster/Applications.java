@@ -271,6 +271,11 @@ public final class Applications {
         return visible(names).filter(snapshots.fleet()::follows).toList();
     }
 
+    /** Returns whether one of the {@link #problems} was already reported before this proxy started, as far as its store tells. */
+    public boolean wasReportedBefore(String name, Problem problem) {
+        return ifVisible(name, () -> problems.wasReportedBefore(name, problem), false);
+    }
+
     /** Returns the kinds of {@link #problems}, and those that metrics show for longer so that alerts can fire. */
     public List<Kind> exportedProblems(String name) {
         return ifVisible(name, () -> problems.exported(name), List.of());

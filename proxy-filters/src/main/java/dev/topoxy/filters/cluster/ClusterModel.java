@@ -63,6 +63,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final OffsetFeature offsets;
     private final Fleet fleet;
     private final Checkpoints checkpoints;
+    private final OwnApplications own;
     private final TopologyWatcher topologies;
     private final RollingDeployments deployments;
     private final Feature observers;
@@ -91,10 +92,12 @@ public final class ClusterModel implements Feature, AutoCloseable {
         groups.subscribe(traffic::record);
         offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
         fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
+        checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
+        own = new OwnApplications(groups, offsets.tracker(), share, clock);
         if (setup.ownApplicationsOnly()) {
             fleet.showOwnGroupsOnly();
+            own.keepIn(checkpoints);
         }
-        checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
         TrafficSource seen = TrafficSource.sharing(traffic, fleet);
         topologies = new TopologyWatcher(
                 fleet,
@@ -259,7 +262,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
 
     private Applications newView() {
         Applications all = new Applications(snapshots, diagnostician, setup.telemetryShare());
-        return setup.ownApplicationsOnly() ? all.restrictedTo(this::isOwn) : all;
+        return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
     }
 
     @Override
@@ -280,11 +283,6 @@ public final class ClusterModel implements Feature, AutoCloseable {
     /** Returns the applications that readers may see, or empty for a plain relay. */
     public Optional<Applications> applications() {
         return applications;
-    }
-
-    /** Any client can name a group, but the brokers only accept a member or a commit from one that may read it. */
-    private boolean isOwn(String groupId) {
-        return groups.hasAcceptedMembers(groupId) || offsets.tracker().hasCommittedHere(groupId);
     }
 
     public RollingDeployments deployments() {

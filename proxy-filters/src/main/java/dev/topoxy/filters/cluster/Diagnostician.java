@@ -17,8 +17,8 @@ import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.timeline.TimelineRecorder;
-import java.util.ArrayList;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +67,8 @@ final class Diagnostician {
         startedAt = runner.clock().instant();
         versionUpdates = runner.newQueue("versions-" + cluster);
         problems.subscribe(timelines::record);
+        problems.keepIn(checkpoints, runner.clock());
+        offsets.keepIn(checkpoints);
     }
 
     ProblemTracker problems() {
@@ -102,9 +104,12 @@ final class Diagnostician {
             versionUpdates.execute(sources.versions()::update);
         }
         checkpoints.restore(snapshots.observedNames());
+        Set<String> troubled =
+                problems.applications().stream().filter(problems::hasInherited).collect(Collectors.toSet());
+        snapshots.alsoList(troubled);
+        offsets.recall(sources.catalog(), checkpoints, snapshots::observedNames, troubled);
         Set<String> names = names();
         names.removeIf(checkpoints::isAwaited);
-        offsets.recall(sources.catalog(), names);
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
 
         Set<String> working = new HashSet<>();
@@ -112,7 +117,7 @@ final class Diagnostician {
             Application application = snapshots.advance(name);
             diagnose(application, lineage);
             risks.ifPresent(checks -> checks.note(application));
-            if (Diagnosis.isWorking(application) && !fleet.awaitsFirstSummaries()) {
+            if (problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries()) {
                 working.add(name);
             }
         }
@@ -133,6 +138,9 @@ final class Diagnostician {
         String name = application.name();
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
         found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
+        if (offsets.isDeleted(name)) {
+            problems.deleted(name);
+        }
         problems.update(application, found, lineage);
         timelines.record(
                 application, problems.reported(name), snapshots.sources().catalog());

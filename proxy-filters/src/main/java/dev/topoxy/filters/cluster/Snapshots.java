@@ -38,6 +38,7 @@ final class Snapshots {
     private final HeapShare share;
     private final ModelClock clock;
     private volatile ApplicationSources sources;
+    private volatile Set<String> alsoListed = Set.of();
 
     Snapshots(
             ApplicationSources sources,
@@ -63,6 +64,11 @@ final class Snapshots {
     /** Replaces the sources. The past of the applications is kept. */
     void use(ApplicationSources next) {
         sources = next;
+    }
+
+    /** Replaces the applications that exist although no facts about them have arrived since the start. */
+    void alsoList(Set<String> names) {
+        alsoListed = names;
     }
 
     Fleet fleet() {
@@ -107,6 +113,7 @@ final class Snapshots {
     List<String> names() {
         Set<String> names = new TreeSet<>(sources.catalog().ids());
         names.addAll(observedNames());
+        names.addAll(alsoListed);
         return names.stream().filter(name -> !isGone(name)).toList();
     }
 
@@ -118,6 +125,7 @@ final class Snapshots {
                         .filter(application -> application.reported().isPresent()
                                 || !application.membership().equals(Membership.NONE)
                                 || !application.offsets().partitions().isEmpty()
+                                || alsoListed.contains(name)
                                 || sources.catalog().group(name).isPresent());
     }
 

@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A problem of an application, described for its operator. Texts contain names that clients chose.
+ * A problem of an application, described for its operator. Texts contain names that clients chose. Checkpoints contain
+ * this record, so the names of its components must stay.
  *
  * @param subject distinguishes problems of the same kind, and stays the same while a problem lasts
  * @param title one clause that names the problem
@@ -171,6 +172,11 @@ public record Problem(
             return isEvent() && role == Role.INDEPENDENT;
         }
 
+        /** Returns whether such a problem consists of records that wait. */
+        boolean isAboutWaitingRecords() {
+            return this == STOPPED || this == NO_PROGRESS || this == FALLING_BEHIND;
+        }
+
         /** Returns whether other applications get their records later because of such a problem. */
         public boolean delaysOthers() {
             return (role != Role.INDEPENDENT && severity == Severity.CRITICAL && this != THREAD_DIED)
@@ -263,6 +269,10 @@ public record Problem(
     /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
     public Problem withCommand(ShellCommand form, Object... values) {
         return toBuilder().command(form.with(values)).build();
+    }
+
+    Problem withoutCommand() {
+        return toBuilder().command(Optional.empty()).build();
     }
 
     Problem startingAt(Instant start) {

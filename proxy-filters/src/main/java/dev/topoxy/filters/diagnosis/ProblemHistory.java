@@ -96,6 +96,14 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
         return new ProblemHistory(next, ended, norm, now);
     }
 
+    /** Returns this history with problems that were reported before this proxy started, as if it had reported them. */
+    ProblemHistory with(List<Problem> inherited, Instant now) {
+        Stream<Entry> added = inherited.stream()
+                .filter(problem -> find(problem).isEmpty())
+                .map(problem -> new Entry(problem, now.minus(problem.kind().reportAfter()), now, false));
+        return new ProblemHistory(Stream.concat(entries.stream(), added).toList(), past, norm, isEmpty() ? now : time);
+    }
+
     /** A rule may find an event again, for example when the application falls behind after a loss. */
     private boolean isPastEvent(Problem problem) {
         return problem.kind().isEvent()

@@ -3,14 +3,22 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.checkpoint.Checkpoints;
+import dev.topoxy.filters.diagnosis.InheritedProblems.Saved;
+import dev.topoxy.filters.diagnosis.InheritedProblems.Section;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -28,13 +36,60 @@ public final class ProblemTracker {
     /** When each application was last shown as healthy or with problems, and not as unknown. */
     private final BoundedMap<String, Instant> lastVerdicts;
 
+    private final BoundedMap<String, InheritedProblems> inherited;
+    private final LongSupplier nanoTime;
+    private final long startNanos;
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
     private volatile Set<String> working = Set.of();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = new BoundedMap<>(share, EXPIRY, nanoTime);
         lastVerdicts = new BoundedMap<>(share, EXPIRY, nanoTime);
+        inherited = new BoundedMap<>(share, EXPIRY, nanoTime);
+        this.nanoTime = nanoTime;
+        startNanos = nanoTime.getAsLong();
         subscribe(new ProblemLog(cluster));
+    }
+
+    /** Keeps the reported problems across a restart. Those that are restored do not start again. */
+    public void keepIn(Checkpoints checkpoints, InstantSource clock) {
+        checkpoints.register(
+                "problems", Section.class, this::save, (name, saved, savedAt) -> restore(name, saved, clock.instant()));
+        subscribe(event -> checkpoints.saveSoon(event.application()));
+    }
+
+    private Optional<Section> save(String name) {
+        ProblemHistory history = history(name);
+        Optional<InheritedProblems> earlier = Optional.ofNullable(inherited.get(name));
+        List<Saved> problems = history.reported().stream()
+                .map(problem -> earlier.flatMap(each -> each.findOpen(problem))
+                        .orElseGet(() -> new Saved(problem, history.time())))
+                .toList();
+        return problems.isEmpty() ? Optional.empty() : Optional.of(new Section(problems));
+    }
+
+    private void restore(String name, Section saved, Instant now) {
+        InheritedProblems problems = InheritedProblems.of(saved).at(now);
+        if (inherited.tryPut(name, problems) && !problems.open().isEmpty()) {
+            histories.put(name, history(name).with(problems.openProblems(), now));
+        }
+    }
+
+    /** Returns whether a problem was already reported before this proxy started, as far as its store tells. */
+    public boolean wasReportedBefore(String application, Problem problem) {
+        InheritedProblems earlier = inherited.get(application);
+        return earlier != null && earlier.includes(problem);
+    }
+
+    /** Returns whether an application has problems from before the start that are neither found again nor over. */
+    public boolean hasInherited(String application) {
+        InheritedProblems earlier = inherited.get(application);
+        return earlier != null && !earlier.open().isEmpty();
+    }
+
+    /** Ends the problems that a deleted application had before the start. */
+    public void deleted(String application) {
+        inherited.remove(application);
     }
 
     public void subscribe(Consumer<ProblemEvent> listener) {
@@ -42,8 +97,13 @@ public final class ProblemTracker {
     }
 
     /** Records the problems that an application has now, and tells the listeners what has changed. */
-    public void update(Application application, List<Problem> found, Lineage lineage) {
+    public void update(Application application, List<Problem> diagnosed, Lineage lineage) {
         String name = application.name();
+        List<Problem> found = withInherited(
+                application,
+                diagnosed.stream()
+                        .map(problem -> backdated(problem, application))
+                        .toList());
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
         // While facts are missing, nothing shows that a problem has ended.
@@ -66,7 +126,7 @@ public final class ProblemTracker {
                 earliestStart(application),
                 application.norm(),
                 application.time());
-        if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
+        if (!before.reported().isEmpty() || !after.reported().isEmpty() || evidentlyWorks(application)) {
             lastVerdicts.tryPut(name, application.time());
         }
         if (after.isEmpty()) {
@@ -75,6 +135,49 @@ public final class ProblemTracker {
             histories.put(name, after);
         }
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
+    }
+
+    private List<Problem> withInherited(Application application, List<Problem> found) {
+        InheritedProblems before = inherited.get(application.name());
+        if (before == null || before.open().isEmpty()) {
+            return found;
+        }
+        InheritedProblems after = before.after(application, found, evidentlyWorks(application));
+        inherited.put(application.name(), after);
+        return Stream.concat(found.stream(), after.openProblems().stream()).toList();
+    }
+
+    /** If records have waited since before this proxy started, it has not seen their problem begin. */
+    private Problem backdated(Problem problem, Application application) {
+
+        return application
+                .offsets()
+                .age()
+                .filter(age -> problem.kind().isAboutWaitingRecords() && age.compareTo(uptime()) > 0)
+                .map(application.time()::minus)
+                .filter(problem.since()::isAfter)
+                .map(problem::startingAt)
+                .orElse(problem);
+    }
+
+    private Duration uptime() {
+        return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
+    }
+
+    /** Returns whether an application works, and this proxy has run long enough to tell. */
+    public boolean evidentlyWorks(Application application) {
+        return Diagnosis.isWorking(application) && !mayHaveFallenBehind(application.offsets());
+    }
+
+    /** Records that were overdue at the start are no problem until the rules have had the time to measure their trend. */
+    private boolean mayHaveFallenBehind(GroupOffsets offsets) {
+        Duration watched = uptime().minus(Patience.COMMIT.duration());
+        boolean wereThere = offsets.overdue().orElse(0) > 0
+                && offsets.age().filter(age -> age.compareTo(watched) >= 0).isPresent();
+        boolean shrinks = Trend.sum(offsets.partitions()).filter(Trend::shrinks).isPresent();
+        return wereThere
+                && !(shrinks ? Patience.TREND : Patience.FAR_BEHIND)
+                        .isOverAfter(watched.minus(Patience.OVERDUE.duration()));
     }
 
     /** Returns the time of the diagnosis after the last verdict. An earlier start would contradict that verdict. */

@@ -129,7 +129,11 @@ final class StopDiagnosis {
         String title = lastSignOfLife().isEmpty()
                 ? "Stopped"
                 : "Stopped " + HumanReadable.duration(Duration.between(since, application.time())) + " ago";
-        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + " " + advice(), since));
+        String oldest = offsets.age()
+                .filter(any -> lastSignOfLife().isEmpty())
+                .map(age -> " The oldest has waited " + HumanReadable.duration(age) + ".")
+                .orElse("");
+        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + oldest + " " + advice(), since));
     }
 
     private String advice() {

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.offset;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,11 +12,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -88,6 +93,32 @@ public final class AdminQueries implements BrokerQueries {
                                     : IsolationLevel.READ_UNCOMMITTED));
             return partition -> result.partitionResult(partition).thenApply(info -> info.offset());
         });
+    }
+
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        return ask(times.keySet(), admin -> {
+            Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+            times.forEach((partition, time) -> specs.put(partition, OffsetSpec.forTimestamp(time.toEpochMilli())));
+            var result = admin.listOffsets(specs);
+            return partition -> result.partitionResult(partition)
+                    .thenApply(info -> info.offset() < 0
+                            ? Optional.empty()
+                            : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
+        });
+    }
+
+    /** Consumers that assign their partitions themselves are never members, so their groups are empty while they run. */
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        var options = new ListGroupsOptions().inGroupStates(Set.of(GroupState.EMPTY));
+        return ask(Set.of(options), admin -> asked -> admin.listGroups(asked).all()).values().values().stream()
+                .findAny()
+                .map(groups -> groups.stream()
+                        .filter(group ->
+                                !group.isSimpleConsumerGroup() && !group.type().equals(Optional.of(GroupType.SHARE)))
+                        .map(GroupListing::groupId)
+                        .collect(Collectors.toSet()));
     }
 
     /** Each kind of group has its own request. The other one fails as if the group did not exist. */

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.offset;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,9 @@ public interface BrokerQueries {
         }
     }
 
+    /** The place and the timestamp of a record. */
+    record Stamp(long offset, Instant time) {}
+
     /** Returns why the brokers cannot be asked now, and how to change that. Does not block. */
     Optional<String> whyUnavailable();
 
@@ -42,6 +46,12 @@ public interface BrokerQueries {
 
     /** Returns one bound of each partition. Needs DESCRIBE on the topics. */
     Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound);
+
+    /** Returns the first record in each partition whose timestamp is not before a time, without reading it. Needs DESCRIBE on the topics. */
+    Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times);
+
+    /** Returns the groups that all their members have left, or empty without an answer. Only lists those that Topoxy may describe. */
+    Optional<Set<String>> emptyGroups();
 
     /** Returns whether groups have members. Needs DESCRIBE on the groups. */
     Map<String, Boolean> haveMembers(Set<String> groups);

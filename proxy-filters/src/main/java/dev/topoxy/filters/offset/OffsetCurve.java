@@ -1,6 +1,8 @@
 package dev.topoxy.filters.offset;
 
+import java.util.List;
 import java.util.OptionalDouble;
+import java.util.stream.IntStream;
 
 /**
  * An offset over time, as a line through a few points. When it is full, it drops the point that changes its shape least,
@@ -14,6 +16,9 @@ public final class OffsetCurve {
     private final long[] times;
     private final long[] offsets;
     private int size;
+
+    /** One point of a line. */
+    public record Point(long time, long offset) {}
 
     /** Creates a curve that keeps this many points, at least three. */
     public OffsetCurve(int points) {
@@ -42,6 +47,24 @@ public final class OffsetCurve {
         }
         times[size] = time;
         offsets[size++] = offset;
+    }
+
+    /** Returns the points, the earliest first. */
+    public List<Point> points() {
+        return IntStream.range(0, size)
+                .mapToObj(i -> new Point(times[i], offsets[i]))
+                .toList();
+    }
+
+    /** Extends the line into the past, with those of the points that are earlier than its first one, and not higher. */
+    public void prepend(List<Point> earlier) {
+        List<Point> known = points();
+        clear();
+        earlier.stream()
+                .filter(point ->
+                        known.isEmpty() || (point.time < known.get(0).time && point.offset <= known.get(0).offset))
+                .forEach(point -> add(point.time, point.offset));
+        known.forEach(point -> add(point.time, point.offset));
     }
 
     /** Returns the inner point that is closest to the line between its neighbors. Old points matter less. */

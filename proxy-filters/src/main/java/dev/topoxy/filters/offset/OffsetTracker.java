@@ -41,7 +41,9 @@ public final class OffsetTracker {
     private final BoundedMap<String, TrackedOffsets> groups;
     private final BoundedMap<String, Long> deletions;
     private final BoundedMap<String, Long> toolDeletions;
-    private final StoppedGroups stopped = new StoppedGroups();
+
+    private final StoppedGroups stopped = new StoppedGroups(this);
+    private final Arrivals arrivals;
     private final int maxPartitions;
     private final Supplier<Optional<String>> whyNoQueries;
     private final LongSupplier nanoTime;
@@ -61,6 +63,7 @@ public final class OffsetTracker {
         this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        this.arrivals = new Arrivals(share, nanoTime);
         this.whyNoQueries = whyNoQueries;
         this.nanoTime = nanoTime;
         this.clock = clock;
@@ -111,13 +114,12 @@ public final class OffsetTracker {
         changeIfKnown(groupId, group -> group.remove(partitions));
     }
 
-    /** Follows groups that were seen at these times, if the brokers say that they have offsets and no members. */
-    public void recall(Map<String, Instant> lastSeen) {
-        stopped.add(lastSeen);
+    public StoppedGroups stopped() {
+        return stopped;
     }
 
-    StoppedGroups stopped() {
-        return stopped;
+    public Arrivals arrivals() {
+        return arrivals;
     }
 
     /** Records offsets that the broker has committed. */

@@ -65,7 +65,9 @@ final class QueryRound {
             groups.put(turn.group, turn.questions);
             tracker.change(turn.group, group -> group.queries().asked(now));
         }
-        return !groups.isEmpty() || tracker.stopped().isDue();
+        return !groups.isEmpty()
+                || tracker.stopped().isDue()
+                || tracker.arrivals().isDue();
     }
 
     /** Asks the brokers about the chosen groups, and gives the answers to the tracker. Blocks. */
@@ -76,7 +78,8 @@ final class QueryRound {
         askForStarts();
         askForTransactions();
         askForMembers();
-        tracker.stopped().ask(brokers, tracker);
+        tracker.stopped().ask(brokers);
+        tracker.arrivals().ask(brokers, tracker.now().wall());
     }
 
     /** Returns the partitions that any group has a question about. */

@@ -1,84 +1,182 @@
 package dev.topoxy.filters.offset;
 
+import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.offset.ArrivalSearch.Place;
+import dev.topoxy.filters.offset.Arrivals.Arrival;
+import dev.topoxy.filters.offset.BrokerQueries.Bound;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that used a proxy before this one started, and that no proxy follows. The tracker gets those that still have
- * offsets, but no members. One thread asks, while any may add.
+ * Looks for the groups that had stopped before this proxy started. The tracker gets those that still have offsets, but no
+ * members. One thread asks, while any may add.
  */
-final class StoppedGroups {
+public final class StoppedGroups {
+
+    /** The number of groups that one proxy looks for. */
+    public static final int MAX_GROUPS = 2_000;
 
     /** Ten minutes of rounds. */
     private static final int MAX_ATTEMPTS = 120;
 
-    /** When each group was last seen. */
-    private final Map<String, Instant> pending = new ConcurrentHashMap<>();
+    /** How this proxy knows of a group. */
+    public enum Source {
+        /** Its checkpoint has committed offsets. If the brokers have none, they have deleted the group. */
+        CHECKPOINT,
+        /** The same, for consumers that assign their partitions themselves. */
+        CHECKPOINT_WITHOUT_MEMBERS,
+        DESCRIPTION,
+        /** The brokers list it. It may never have used a proxy, so it only counts if records have waited since before the start. */
+        BROKERS
+    }
 
+    /**
+     * A group that may have stopped.
+     *
+     * @param lastSeen a time before the start, and not before the group was last seen
+     */
+    public record Candidate(Source source, Instant lastSeen) {}
+
+    private record Listing(Instant start, Predicate<String> isKnown) {}
+
+    private final OffsetTracker tracker;
+    private final Map<String, Candidate> pending = new ConcurrentHashMap<>();
+    private volatile @Nullable Listing listing;
     private int attempts;
 
-    void add(Map<String, Instant> lastSeen) {
-        pending.putAll(lastSeen);
+    StoppedGroups(OffsetTracker tracker) {
+        this.tracker = tracker;
+    }
+
+    public void add(Map<String, Candidate> candidates) {
+        pending.putAll(candidates);
+    }
+
+    /**
+     * Adds all groups that the brokers list as empty, for a proxy without a store that tells its own.
+     *
+     * @param start when this proxy started
+     */
+    public void addListed(Instant start, Predicate<String> isKnown) {
+        listing = new Listing(start, isKnown);
     }
 
     /** Returns whether there is something to ask. Does not block. */
     boolean isDue() {
-        return !pending.isEmpty();
+        return !pending.isEmpty() || listing != null;
     }
 
     /** Asks the brokers, if that is due. Blocks. */
-    void ask(BrokerQueries brokers, OffsetTracker tracker) {
+    void ask(BrokerQueries brokers) {
         if (!isDue()) {
             return;
         }
-        Map<String, Instant> asked = Map.copyOf(pending);
+        list(brokers);
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = askForCommits(brokers);
+        Map<String, Candidate> stopped = new HashMap<>();
+        brokers.haveMembers(commits.keySet()).forEach((id, runs) -> {
+            Candidate candidate = pending.remove(id);
+            if (candidate != null && !runs) {
+                stopped.put(id, candidate);
+            }
+        });
+        commits.keySet().retainAll(stopped.keySet());
+        Map<String, List<Arrival>> waiting = askForWaitingRecords(brokers, commits);
+        stopped.forEach((id, candidate) ->
+                follow(id, candidate, commits.getOrDefault(id, Map.of()), waiting.getOrDefault(id, List.of())));
+        if (++attempts >= MAX_ATTEMPTS) {
+            pending.clear();
+            listing = null;
+        }
+    }
+
+    private void list(BrokerQueries brokers) {
+        Listing due = listing;
+        if (due != null) {
+            brokers.emptyGroups().ifPresent(ids -> {
+                listing = null;
+                ids.stream()
+                        .filter(id -> !due.isKnown.test(id) && !GroupRegistry.isSingleUse(id))
+                        .limit(MAX_GROUPS)
+                        .forEach(id -> pending.putIfAbsent(id, new Candidate(Source.BROKERS, due.start)));
+            });
+        }
+    }
+
+    /** Returns the offsets of the pending groups that have any. */
+    private Map<String, Map<TopicPartition, OffsetAndMetadata>> askForCommits(BrokerQueries brokers) {
         Map<String, Set<TopicPartition>> everything = new HashMap<>();
-        asked.keySet().forEach(id -> everything.put(id, Set.of()));
-        var commits = brokers.commits(everything);
-        commits.errors().forEach((id, error) -> {
+        pending.keySet().forEach(id -> everything.put(id, Set.of()));
+        var answers = brokers.commits(everything);
+        answers.errors().forEach((id, error) -> {
             if (!(error instanceof RetriableException)) {
                 pending.remove(id);
             }
         });
-        Set<String> committed = new HashSet<>();
-        commits.values().forEach((id, offsets) -> {
-            if (offsets.isEmpty()) {
-                pending.remove(id);
-            } else {
-                committed.add(id);
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = new HashMap<>();
+        answers.values().forEach((id, offsets) -> {
+            offsets.forEach((name, offset) -> offset.ifPresent(known ->
+                    commits.computeIfAbsent(id, first -> new HashMap<>()).put(name, known)));
+            if (!commits.containsKey(id)) {
+                dropWithoutOffsets(id);
             }
         });
-        brokers.haveMembers(committed).forEach((id, runs) -> {
-            Instant lastSeen = pending.remove(id);
-            if (lastSeen != null && !runs && tracker.get(id) == null) {
-                follow(tracker, id, lastSeen, commits.values().getOrDefault(id, Map.of()));
-            }
-        });
-        if (++attempts >= MAX_ATTEMPTS) {
-            pending.clear();
+        return commits;
+    }
+
+    private void dropWithoutOffsets(String id) {
+        Candidate gone = pending.remove(id);
+        boolean hadOffsets =
+                gone != null && (gone.source == Source.CHECKPOINT || gone.source == Source.CHECKPOINT_WITHOUT_MEMBERS);
+        if (hadOffsets && tracker.get(id) == null) {
+            tracker.deleted(id);
         }
     }
 
-    private static void follow(
-            OffsetTracker tracker,
-            String id,
-            Instant lastSeen,
-            Map<TopicPartition, Optional<OffsetAndMetadata>> offsets) {
+    /** Returns for each group when the first waiting record of each partition arrived. */
+    private Map<String, List<Arrival>> askForWaitingRecords(
+            BrokerQueries brokers, Map<String, Map<TopicPartition, OffsetAndMetadata>> commits) {
+        Set<TopicPartition> partitions = new HashSet<>();
+        commits.values().forEach(offsets -> partitions.addAll(offsets.keySet()));
+        Map<TopicPartition, Long> ends = brokers.offsets(partitions, Bound.END).values();
+        Map<String, List<Place>> places = new HashMap<>();
+        commits.forEach((id, offsets) -> places.put(
+                id,
+                offsets.entrySet().stream()
+                        .map(each -> new Place(each.getKey(), each.getValue().offset()))
+                        .filter(place -> place.offset() < ends.getOrDefault(place.partition(), -1L))
+                        .toList()));
+        return Arrivals.search(brokers, places, tracker.now().wall());
+    }
+
+    private void follow(
+            String id, Candidate candidate, Map<TopicPartition, OffsetAndMetadata> offsets, List<Arrival> waiting) {
+        boolean counts = candidate.source != Source.BROKERS
+                || waiting.stream().anyMatch(first -> first.time().isBefore(candidate.lastSeen));
+        if (!counts || tracker.get(id) != null) {
+            return;
+        }
+        tracker.arrivals().add(id, waiting);
         Uptime now = tracker.now();
         tracker.change(id, group -> {
-            offsets.forEach((name, offset) -> offset.ifPresent(any -> group.change(name, partition -> {
-                partition.lookedUp("", now.toMillis(lastSeen));
-                partition.commit().named(CommittedOffset.of(name, offset), now.millis());
-            })));
-            group.expectMembers();
+            offsets.forEach((name, offset) -> group.change(name, partition -> {
+                partition.lookedUp("", now.toMillis(candidate.lastSeen));
+                partition.commit().named(CommittedOffset.of(name, Optional.of(offset)), now.millis());
+            }));
+            if (candidate.source != Source.CHECKPOINT_WITHOUT_MEMBERS) {
+                group.expectMembers();
+            }
         });
     }
 }

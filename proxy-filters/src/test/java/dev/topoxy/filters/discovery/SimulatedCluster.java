@@ -3,6 +3,7 @@ package dev.topoxy.filters.discovery;
 import dev.topoxy.filters.offset.BrokerQueries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -161,6 +162,16 @@ final class SimulatedCluster implements Brokers, BrokerQueries {
         return new Answers<>(
                 partitions.stream().collect(Collectors.toMap(each -> each, each -> offsets.getOrDefault(each, 0L))),
                 Map.of());
+    }
+
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        return Answers.none();
+    }
+
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        return Optional.empty();
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -96,6 +97,9 @@ final class SimulatedConsumer {
 
     private Optional<Observers> endRoute = Optional.empty();
 
+    /** Whether its heartbeats name its partitions. */
+    boolean namesPartitions;
+
     /** Whether it commits in transactions. */
     boolean transactional;
 
@@ -178,7 +182,9 @@ final class SimulatedConsumer {
     }
 
     MemberEvent alive() {
-        return MemberEvent.Accepted.alive(origin, 1);
+        Optional<MemberEvent.Work> owned =
+                Optional.of(MemberEvent.Work.of(Partitions.of(partitions))).filter(any -> namesPartitions);
+        return new MemberEvent.Accepted(origin, 1, Optional.empty(), Optional.empty(), owned, Optional.empty(), false);
     }
 
     private void findPosition(TopicPartition each) {

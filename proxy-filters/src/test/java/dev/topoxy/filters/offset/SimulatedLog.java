@@ -1,9 +1,12 @@
 package dev.topoxy.filters.offset;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -18,12 +21,17 @@ final class SimulatedLog {
     private static final int MARKER = 0x30;
     private static final long PRODUCER = 7;
 
-    private record Batch(long first, int count, int attributes, long abortedFrom) {}
+    private record Batch(long first, int count, int attributes, long abortedFrom, Instant time) {}
 
     private final NavigableMap<Long, Batch> batches = new TreeMap<>();
+    private final InstantSource clock;
     private long start;
     private long end;
     private long openAt = -1;
+
+    SimulatedLog(InstantSource clock) {
+        this.clock = clock;
+    }
 
     long start() {
         return start;
@@ -43,7 +51,7 @@ final class SimulatedLog {
 
     private void append(int count, int attributes, long abortedFrom) {
         if (count > 0) {
-            batches.put(end, new Batch(end, count, attributes, abortedFrom));
+            batches.put(end, new Batch(end, count, attributes, abortedFrom, clock.instant()));
             end += count;
         }
     }
@@ -73,6 +81,14 @@ final class SimulatedLog {
         batches.clear();
         start = 0;
         end = 0;
+    }
+
+    /** Returns the first record that is not older than a time. */
+    Optional<BrokerQueries.Stamp> firstFrom(Instant time) {
+        return batches.values().stream()
+                .filter(batch -> !batch.time.isBefore(time))
+                .findFirst()
+                .map(batch -> new BrokerQueries.Stamp(batch.first, batch.time));
     }
 
     /** Returns whether a consumer passes the record at an offset to its application. */

@@ -7,6 +7,7 @@ import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.TrafficSource;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.cluster.StubbedModel;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.fleet.Fleet;
@@ -65,6 +66,9 @@ final class Simulation implements BrokerQueries {
     /** What the next proxy discovers, and exports. */
     DiscoveredGroups discovered = DiscoveredGroups.NONE;
 
+    /** Empty for the {@code memory} store. */
+    Optional<GroupRecords> checkpoints = Optional.empty();
+
     Proxy proxy = new Proxy();
 
     /** Further proxies, with which it shares what it knows. */
@@ -98,7 +102,8 @@ final class Simulation implements BrokerQueries {
             ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)
-                    .store(new StoredGroups(stored), 0, new TopologySummaryCache(share, new Throttle()))
+                    .mode(mode)
+                    .store(new StoredGroups(stored, checkpoints), 0, new TopologySummaryCache(share, new Throttle()))
                     .traffic(seen, cluster)
                     .discovered(discovered)
                     .exportsDiscovered()
@@ -121,7 +126,7 @@ final class Simulation implements BrokerQueries {
     }
 
     SimulatedLog log(TopicPartition partition) {
-        return logs.computeIfAbsent(partition, first -> new SimulatedLog());
+        return logs.computeIfAbsent(partition, first -> new SimulatedLog(this::now));
     }
 
     /** Lets this many records arrive per second in each of the first two partitions. */
@@ -256,6 +261,19 @@ final class Simulation implements BrokerQueries {
                     case END -> log(each).end();
                 }));
         return answers(partitions) ? new Answers<>(offsets, Map.of()) : Answers.none();
+    }
+
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        Map<TopicPartition, Optional<Stamp>> found = new HashMap<>();
+        times.forEach((partition, time) -> found.put(partition, log(partition).firstFrom(time)));
+        return answers(times.keySet()) ? new Answers<>(found, Map.of()) : Answers.none();
+    }
+
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        Set<String> all = denied || committed.isEmpty() || !consumers.isEmpty() ? Set.of() : Set.of(GROUP);
+        return Optional.of(all).filter(any -> whyUnavailable.isEmpty());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.offset;
 
 import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
@@ -10,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** A description store that only knows when its groups were last seen. */
-record StoredGroups(Map<String, Instant> lastSeen) implements TopologyHistory {
+/** A description store that only knows when its groups were last seen, and may keep checkpoints. */
+record StoredGroups(Map<String, Instant> lastSeen, Optional<GroupRecords> checkpoints) implements TopologyHistory {
 
     @Override
     public Collection<String> groups() {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param seed decides the plan, and all chance during the replay
  * @param proxies the mode of each proxy; sidecars come first, in the order of their instances
  */
-record Plan(String recording, long seed, List<Mode> proxies, Rights rights, List<Disturbance> disturbances) {
+record Plan(
+        String recording, long seed, List<Mode> proxies, Rights rights, Store store, List<Disturbance> disturbances) {
 
     /** The seed of a recording that is played as it was recorded. */
     static final long AS_RECORDED = 0;
@@ -27,6 +28,13 @@ record Plan(String recording, long seed, List<Mode> proxies, Rights rights, List
         ALL,
         NO_CREDENTIALS,
         DENIED
+    }
+
+    /** The description store. Several proxies need {@code KAFKA}. */
+    enum Store {
+        MEMORY,
+        FILE,
+        KAFKA
     }
 
     /**
@@ -52,6 +60,7 @@ record Plan(String recording, long seed, List<Mode> proxies, Rights rights, List
                 AS_RECORDED,
                 sidecars ? withViewer(Mode.SIDECAR, tape.instances().size()) : List.of(Mode.GATEWAY),
                 recording.mayQuery() ? Rights.ALL : Rights.NO_CREDENTIALS,
+                sidecars ? Store.KAFKA : Store.MEMORY,
                 recordedRestarts(tape));
     }
 
@@ -83,7 +92,8 @@ record Plan(String recording, long seed, List<Mode> proxies, Rights rights, List
             }
             disturbances.add(added);
         }
-        return new Plan(recording.name(), seed, proxies, rights, List.copyOf(disturbances));
+        Store store = proxies.size() > 1 ? Store.KAFKA : random.nextBoolean() ? Store.FILE : Store.MEMORY;
+        return new Plan(recording.name(), seed, proxies, rights, store, List.copyOf(disturbances));
     }
 
     private static Disturbance randomDisturbance(SplittableRandom random, int proxies, long length) {
@@ -138,6 +148,9 @@ record Plan(String recording, long seed, List<Mode> proxies, Rights rights, List
         StringJoiner layout = new StringJoiner(", ", " (", ")");
         int relays = isFleet() ? proxies.size() - 1 : 1;
         layout.add(relays + " " + word(proxies.get(0)) + (relays > 1 ? "s" : "") + (isFleet() ? " and a viewer" : ""));
+        if (store == Store.FILE) {
+            layout.add("file store");
+        }
         if (rights != Rights.ALL) {
             layout.add("queries: " + word(rights));
         }

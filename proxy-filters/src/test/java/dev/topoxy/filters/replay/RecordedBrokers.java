@@ -5,6 +5,7 @@ import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.offset.BrokerQueries;
 import dev.topoxy.filters.recording.Truth;
 import dev.topoxy.filters.testkit.TestConnection;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -196,6 +197,39 @@ final class RecordedBrokers implements BrokerQueries {
                     case LAST_STABLE -> log.lastStable();
                     case END -> log.end();
                 }));
+    }
+
+    /** Recordings have no timestamps, so a record has the time at which the truth first had it. */
+    @Override
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        return ask(
+                times.keySet(),
+                Errors.TOPIC_AUTHORIZATION_FAILED,
+                partition -> Optional.of(firstRecord(partition, times.getOrDefault(partition, Instant.MAX))));
+    }
+
+    private Optional<Stamp> firstRecord(TopicPartition partition, Instant from) {
+        long end = 0;
+        for (Truth truth : tape.recording().truths()) {
+            Truth.Log log = truth.logs().get(partition);
+            Instant at = tape.recording().start().plusMillis(truth.at());
+            if (log != null && truth.at() <= time.getAsLong()) {
+                if (log.end() > end && !at.isBefore(from)) {
+                    return Optional.of(new Stamp(end, at));
+                }
+                end = log.end();
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Set<String>> emptyGroups() {
+        String group = tape.recording().name();
+        boolean isEmpty = !haveMembers(Set.of(group)).getOrDefault(group, true)
+                && tape.lastResponse(CHANGING_MEMBERS, time.getAsLong()) > 0;
+        return Optional.of(isEmpty ? Set.of(group) : Set.<String>of())
+                .filter(any -> whyUnavailable().isEmpty());
     }
 
     @Override

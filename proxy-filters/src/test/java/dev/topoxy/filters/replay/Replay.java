@@ -4,6 +4,8 @@ import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Recording;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.replay.Plan.Disturbance;
+import dev.topoxy.filters.testkit.CheckpointHistory;
+import dev.topoxy.filters.testkit.LastingRecords;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
@@ -13,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -33,10 +36,11 @@ final class Replay {
     private final VirtualTime time;
     private final ReplayedClients clients;
     private final MemoryFleet fleet;
-    private final ScriptedService sharedStore = new ScriptedService();
+    private final ScriptedService lastingStore = new ScriptedService();
     private final List<ReplayedProxy> runs = new ArrayList<>();
     private final Oracle oracle;
     private final ExportCheck exports;
+    private final RestartCheck restarts;
     private final Journal journal;
 
     /** The first violation of each type, in the order of time. */
@@ -47,12 +51,15 @@ final class Replay {
         this.plan = plan;
         recording = tape.recording();
         time = new VirtualTime(recording.start());
+        lastingStore.history = Optional.of(new CheckpointHistory(
+                plan.isFleet() ? LastingRecords.likeTopic(time) : LastingRecords.likeFiles(time)));
         SplittableRandom random = new SplittableRandom(plan.seed());
         clients = new ReplayedClients(tape, random.split(), this::now);
         fleet = new MemoryFleet(recording, random.split(), this::now);
         Allowance allowance = new Allowance(tape, plan, runs);
         oracle = new Oracle(recording, plan, allowance, this::add);
         exports = new ExportCheck(recording, plan, allowance, this::add);
+        restarts = new RestartCheck(recording, plan, this::add);
         journal = new Journal(recording, plan);
     }
 
@@ -142,9 +149,8 @@ final class Replay {
                 number,
                 process,
                 this::now,
-                model -> plan.isFleet()
-                        ? model.descriptions(sharedStore).fleet(fleet.connectorOf(process))
-                        : model.descriptions(new ScriptedService()));
+                model -> (plan.isFleet() ? model.fleet(fleet.connectorOf(process)) : model)
+                        .descriptions(plan.store() == Plan.Store.MEMORY ? new ScriptedService() : lastingStore));
         runs.add(proxy);
         clients.proxyStarted(proxy);
     }
@@ -181,6 +187,7 @@ final class Replay {
         List<Shown> all = shown();
         all.forEach(journal::add);
         all.forEach(oracle::check);
+        all.forEach(restarts::check);
         exports.check(now(), all);
     }
 

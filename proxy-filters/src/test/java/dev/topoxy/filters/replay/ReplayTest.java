@@ -116,6 +116,7 @@ class ReplayTest {
                 1,
                 List.of(Mode.GATEWAY),
                 Plan.Rights.ALL,
+                Plan.Store.MEMORY,
                 List.of(new Disturbance(type, 0, at, at + 5_000, false)));
     }
 

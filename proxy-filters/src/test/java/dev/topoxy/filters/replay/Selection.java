@@ -19,6 +19,10 @@ final class Selection {
                 : new long[0];
     }
 
+    static boolean isAll() {
+        return SELECTED.isEmpty();
+    }
+
     static boolean includes(String recording) {
         return Pattern.compile(SELECTED).matcher(recording).find();
     }

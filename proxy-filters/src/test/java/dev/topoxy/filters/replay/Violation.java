@@ -14,6 +14,8 @@ record Violation(long at, Type type, String detail) {
         WRONG_WORDS,
         NAMED_TWICE,
         WRONG_HEALTHY,
+        /** A proxy has lost, by its restart, a problem that goes on. */
+        ENDED_BY_RESTART,
         NOT_HEALTHY,
         NO_ANSWER,
         WRONG_FIGURE,
