@@ -34,6 +34,9 @@ final class AdminTopicQueries implements TopicQueries {
     /** Keeps responses small. That for the settings of one topic takes about 10 kB when it is decoded. */
     private static final int NAMES_PER_REQUEST = 100;
 
+    /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */
+    private static final int SEARCHES_PER_REQUEST = 1_000;
+
     private static final String OFFSETS_RETENTION = "offsets.retention.minutes";
 
     private final AdminQueries queries;
@@ -46,6 +49,7 @@ final class AdminTopicQueries implements TopicQueries {
     public Answers<String, LogSettings> settings(Set<String> topics) {
         return inBatches(
                 topics,
+                NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
                     var result = admin.describeConfigs(
                                     batch.stream().map(AdminTopicQueries::topic).toList())
@@ -84,6 +88,7 @@ final class AdminTopicQueries implements TopicQueries {
     public Answers<String, Integer> replicas(Set<String> topics) {
         return inBatches(
                 topics,
+                NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
                     var result = admin.describeTopics(batch).topicNameValues();
                     return name -> AdminQueries.future(result, name)
@@ -98,6 +103,7 @@ final class AdminTopicQueries implements TopicQueries {
     public Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
         return inBatches(
                 groups,
+                NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
                     var result = admin.describeStreamsGroups(batch).describedGroups();
                     return group -> AdminQueries.future(result, group).thenApply(AdminTopicQueries::topicsOf);
@@ -161,28 +167,38 @@ final class AdminTopicQueries implements TopicQueries {
 
     @Override
     public Answers<TopicPartition, OptionalLong> firstOffsetsSince(Map<TopicPartition, Instant> times) {
-        return queries.ask(times.keySet(), admin -> {
-            // Negative timestamps have other meanings.
-            var result = admin.listOffsets(times.entrySet().stream()
-                    .collect(Collectors.toMap(
-                            Map.Entry::getKey,
-                            each -> OffsetSpec.forTimestamp(
-                                    Math.max(0, each.getValue().toEpochMilli())))));
-            return partition -> result.partitionResult(partition)
-                    .thenApply(found -> found.offset() < 0 ? OptionalLong.empty() : OptionalLong.of(found.offset()));
-        });
+        return inBatches(
+                times.keySet(),
+                SEARCHES_PER_REQUEST,
+                batch -> queries.ask(batch, admin -> {
+                    // Negative timestamps have other meanings.
+                    var result = admin.listOffsets(batch.stream()
+                            .collect(Collectors.toMap(
+                                    each -> each,
+                                    each -> OffsetSpec.forTimestamp(Math.max(
+                                            0,
+                                            times.getOrDefault(each, Instant.EPOCH)
+                                                    .toEpochMilli())))));
+                    return partition -> result.partitionResult(partition)
+                            .thenApply(found ->
+                                    found.offset() < 0 ? OptionalLong.empty() : OptionalLong.of(found.offset()));
+                }));
     }
 
     private <V> Answers<String, V> aboutCluster(Function<Admin, KafkaFuture<V>> send) {
         return queries.ask(Set.of(CLUSTER), admin -> any -> send.apply(admin));
     }
 
-    private static <V> Answers<String, V> inBatches(Set<String> names, Function<List<String>, Answers<String, V>> ask) {
-        List<String> all = List.copyOf(names);
-        Map<String, V> values = new HashMap<>();
-        Map<String, Throwable> errors = new HashMap<>();
-        for (int from = 0; from < all.size(); from += NAMES_PER_REQUEST) {
-            Answers<String, V> batch = ask.apply(all.subList(from, Math.min(all.size(), from + NAMES_PER_REQUEST)));
+    private static <K, V> Answers<K, V> inBatches(Set<K> keys, int size, Function<List<K>, Answers<K, V>> ask) {
+        List<K> all = List.copyOf(keys);
+        Map<K, V> values = new HashMap<>();
+        Map<K, Throwable> errors = new HashMap<>();
+        for (int from = 0; from < all.size(); from += size) {
+            Answers<K, V> batch = ask.apply(all.subList(from, Math.min(all.size(), from + size)));
+            if (batch.equals(Answers.none())) {
+                // The brokers cannot be asked any more. A part of the answers would pass for all.
+                return batch;
+            }
             values.putAll(batch.values());
             errors.putAll(batch.errors());
         }
