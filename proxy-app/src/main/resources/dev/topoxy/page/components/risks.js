@@ -6,7 +6,7 @@ import {Sentence} from './text.js';
 
 const TOPICS_SHOWN = 3;
 
-/** The causes that say nothing about a certain application, or that pass by themselves. */
+/** The causes that no right or setting of Topoxy removes. Others open the list. */
 const EXPECTED = ['not_proxied', 'pending', 'uncertain'];
 
 function manual(kind) {
@@ -16,7 +16,7 @@ function manual(kind) {
 function Risk({risk}) {
   return html`
     <li>
-      <h3><${Sentence} text=${risk.title} /> ${risk.losesData && html`<span class="chip warning">Data loss</span>`}</h3>
+      <h3><${Sentence} text=${risk.title} /> ${risk.losesData && html`<span class="chip warning">May lose data</span>`}</h3>
       <p><${Sentence} text=${risk.text} /> <a class="link manual-link" href=${manual(risk.kind)}>About this risk</a></p>
       ${risk.command !== undefined && html`<${Command} text=${risk.command} />`}
     </li>`;

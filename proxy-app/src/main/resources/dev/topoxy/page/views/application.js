@@ -61,8 +61,6 @@ function Figures({app}) {
         ${growing && html` <${Icon} name="arrowUp" />`}
       </${Figure}>
       <${Figure} name="Time behind" value=${app.lagMs} format=${waited} />
-      ${app.caughtUpInMs !== undefined && html`
-        <${Figure} name="Caught up in" value=${app.caughtUpInMs} format=${value => '~' + age(value)} />`}
       ${isConsumer ? html`<${Consumers} ...${app.instances} />` : html`<${StreamsFigures} app=${app} />`}
     </dl>`;
 }

@@ -1,5 +1,5 @@
 import {html} from '../lib/preact.js';
-import {amount, rate} from '../lib/format.js';
+import {age, amount, rate} from '../lib/format.js';
 import {href} from '../lib/router.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';
 import {Diagnosis} from '../components/diagnosis.js';
@@ -18,6 +18,10 @@ const EVENTS_SHOWN = 5;
 
 function Panel({title, action, children}) {
   return html`<section class="card panel"><header><h2>${title}</h2>${action}</header>${children}</section>`;
+}
+
+function CatchUp({app: {caughtUpInMs}}) {
+  return caughtUpInMs !== undefined && html`<span class="catch-up quiet">Will have caught up in about ${age(caughtUpInMs)}</span>`;
 }
 
 /** Changelogs are internal topics that an application only reads while it restores a store. */
@@ -92,7 +96,7 @@ export function Summary({cluster, app}) {
       <${Risks} app=${app} />
       <${Discovered} app=${app} />
       <div>
-        <${Panel} title="Records behind">
+        <${Panel} title="Records behind" action=${html`<${CatchUp} app=${app} />`}>
           ${timeline === undefined ? html`<div class="lag-chart" />` : html`<${LagChart} timeline=${timeline} />`}
         </${Panel}>
         <${Inputs} app=${app} cluster=${cluster} />
