@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -117,18 +118,21 @@ final class SimulatedCluster implements Brokers, BrokerQueries {
         MetadataResponseData response = new MetadataResponseData();
         response.brokers()
                 .add(new MetadataResponseBroker().setNodeId(1).setHost("broker").setPort(9092));
-        topics.forEach((name, partitions) -> {
-            if (request.topics() == null || request.topics().stream().anyMatch(each -> name.equals(each.name()))) {
-                response.topics()
-                        .add(new MetadataResponseTopic()
-                                .setName(name)
-                                .setErrorCode((denied.contains(name) ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE)
-                                        .code())
-                                .setPartitions(IntStream.range(0, partitions)
-                                        .mapToObj(index -> new MetadataResponsePartition().setPartitionIndex(index))
-                                        .toList()));
-            }
-        });
+        Collection<String> asked = request.topics() == null
+                ? topics.keySet()
+                : request.topics().stream()
+                        .map(MetadataRequestData.MetadataRequestTopic::name)
+                        .toList();
+        for (String name : asked) {
+            Errors error = topics.containsKey(name) ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            response.topics()
+                    .add(new MetadataResponseTopic()
+                            .setName(name)
+                            .setErrorCode((denied.contains(name) ? Errors.TOPIC_AUTHORIZATION_FAILED : error).code())
+                            .setPartitions(IntStream.range(0, topics.getOrDefault(name, 0))
+                                    .mapToObj(index -> new MetadataResponsePartition().setPartitionIndex(index))
+                                    .toList()));
+        }
         return response;
     }
 
