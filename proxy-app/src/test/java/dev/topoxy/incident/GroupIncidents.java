@@ -19,7 +19,7 @@ final class GroupIncidents {
     static final List<Incident> ALL = List.of(
             Incident.of("long-rolling-restart", CLASSIC.times(2), GroupIncidents::membersWaitForLongSessions),
             Incident.ofLag("static-member-killed", CLASSIC.times(2), GroupIncidents::staticMemberIsKilled),
-            Incident.of("replaced-thread", CLASSIC, GroupIncidents::instanceJoinsAfterThreadDied),
+            Incident.of("replaced-thread", CLASSIC, GroupIncidents::threadJoinsLongAfterAnotherDied),
             Incident.ofLag("reset-tool", CLASSIC, GroupIncidents::stoppedApplicationIsReset),
             Incident.of("static-member-crashes", CONSUMER, GroupIncidents::staticMemberRestartsWithinItsSession),
             Incident.of("one-of-two-stopped", CLASSIC.times(2), GroupIncidents::oneOfTwoInstancesStops));
@@ -31,6 +31,8 @@ final class GroupIncidents {
     /** A closed instance stays a member until its session ends. The others wait in JoinGroup, without heartbeats. */
     private static void membersWaitForLongSessions(Scene scene) throws Exception {
         scene.settings.put("session.timeout.ms", 150_000);
+        // Reports of metrics would be another sign of life.
+        scene.settings.put("enable.metrics.push", false);
         scene.watch.expectNever("stopped");
         scene.run(scene.copying());
         for (Instance instance : scene.instances) {
@@ -61,7 +63,7 @@ final class GroupIncidents {
         scene.expectRecovery();
     }
 
-    private static void instanceJoinsAfterThreadDied(Scene scene) throws Exception {
+    private static void threadJoinsLongAfterAnotherDied(Scene scene) throws Exception {
         AtomicBoolean fails = new AtomicBoolean();
         scene.onFailure = OnFailure.REPLACE_THREAD;
         scene.settings.put("session.timeout.ms", 10_000);
@@ -78,8 +80,8 @@ final class GroupIncidents {
         scene.expectRecovery();
 
         scene.watch.expectNever("thread_died");
-        scene.watch.note("another instance joins");
-        scene.add(scene.copying());
+        scene.watch.note("the instance adds a thread");
+        scene.instances.get(0).addThread();
         scene.watch.expectQuiet(Duration.ofSeconds(90));
         scene.watch.awaitHealthy();
     }
@@ -138,8 +140,7 @@ final class GroupIncidents {
         scene.instances.get(1).stop();
         scene.watch.note("an instance has stopped");
         scene.watch.expectQuiet(Duration.ofSeconds(30));
-        scene.watch.expectFigure(Quantity.TASKS, 4, 4);
-        scene.watch.expectFigure(Quantity.RUNNING_TASKS, 2, 2);
+        scene.watch.expectTasks(2, 4);
         scene.watch.expectQuiet(Duration.ofMinutes(2));
         scene.watch.expectFigure(Quantity.RUNNING_TASKS, 4, 4);
         scene.watch.awaitHealthy();

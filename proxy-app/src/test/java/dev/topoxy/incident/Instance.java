@@ -1,5 +1,7 @@
 package dev.topoxy.incident;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Properties;
 import java.util.function.Supplier;
@@ -75,6 +77,10 @@ final class Instance {
 
     private synchronized Duration nextBackoff() {
         return FIRST_BACKOFF.multipliedBy(Math.min(++restarts, MAX_BACKOFF_STEPS));
+    }
+
+    void addThread() {
+        requireNonNull(running).addStreamThread().orElseThrow();
     }
 
     KafkaStreams.State state() {

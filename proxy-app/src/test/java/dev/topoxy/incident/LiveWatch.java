@@ -25,6 +25,7 @@ final class LiveWatch extends Watch {
 
     private final Duration answerTimeout;
     private final List<Consumer<JsonNode>> invariants = new ArrayList<>();
+    private Instant lastRecovery = Instant.EPOCH;
     private JsonNode problem = MissingNode.getInstance();
     private Optional<Duration> timeToDiagnosis = Optional.empty();
     private Optional<Duration> timeToEnd = Optional.empty();
@@ -48,6 +49,9 @@ final class LiveWatch extends Watch {
     void expect(String kind, String... words) {
         problem = await(Scene.PATIENCE, details -> assertLeading(details, kind, words))
                 .at("/problems/0");
+        assertThat(Instant.parse(problem.path("since").asText()))
+                .as("start of a problem after a recovery")
+                .isAfter(lastRecovery);
         timeToDiagnosis = timeToDiagnosis.or(
                 () -> Optional.of(Duration.between(evidenceTime().orElseGet(Instant::now), Instant.now())));
     }
@@ -74,9 +78,9 @@ final class LiveWatch extends Watch {
     @Override
     void expectEnd() {
         note("recovered");
-        Instant recovery = Instant.now();
+        lastRecovery = Instant.now();
         await(END_TIMEOUT, LiveWatch::assertHealthy);
-        timeToEnd = Optional.of(Duration.between(recovery, Instant.now()));
+        timeToEnd = Optional.of(Duration.between(lastRecovery, Instant.now()));
         forgetEvidence();
     }
 
@@ -97,6 +101,15 @@ final class LiveWatch extends Watch {
                 Scene.PATIENCE,
                 details ->
                         assertThat(figure(details, quantity)).as("%s", quantity).isBetween(min, max));
+    }
+
+    @Override
+    void expectTasks(int running, int total) {
+        await(
+                Scene.PATIENCE,
+                details -> assertThat(List.of(figure(details, Quantity.RUNNING_TASKS), figure(details, Quantity.TASKS)))
+                        .as("running tasks, and all")
+                        .containsExactly((double) running, (double) total));
     }
 
     /** Returns a number from the details, or -1 if it is unknown. */

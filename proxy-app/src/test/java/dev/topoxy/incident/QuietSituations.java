@@ -5,6 +5,7 @@ import static dev.topoxy.incident.Setup.STREAMS;
 
 import dev.topoxy.filters.recording.Mark.Quantity;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,9 @@ final class QuietSituations {
 
     /** Partition 0 ends with two commit markers, and partition 1 with an aborted transaction. */
     private static void consumerCommitsBeforeMarkers(Scene scene) throws Exception {
+        Proxy proxy = scene.stage.gateway(scene.name);
+        scene.use(proxy);
+        scene.watch.lookAt(proxy.api());
         scene.settings.put("isolation.level", "read_committed");
         scene.settings.put("enable.auto.commit", false);
         AtomicBoolean stops = new AtomicBoolean();
@@ -119,6 +123,13 @@ final class QuietSituations {
             write(scene, one, 1);
             one.abortTransaction();
         }
+        staysHealthy(scene, Duration.ofMinutes(2));
+        scene.watch.expectFigure(Quantity.LAG, 0, 0);
+
+        // The consumer has already fetched the markers, so the new process never sees them.
+        Instant stopped = Instant.now();
+        proxy.process().restart();
+        scene.restarted(proxy, stopped);
         staysHealthy(scene, Duration.ofMinutes(2));
         scene.watch.expectFigure(Quantity.LAG, 0, 0);
 

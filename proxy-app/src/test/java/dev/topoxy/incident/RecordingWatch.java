@@ -166,6 +166,12 @@ final class RecordingWatch extends Watch {
     }
 
     @Override
+    void expectTasks(int running, int total) {
+        expectFigure(Quantity.TASKS, total, total);
+        expectFigure(Quantity.RUNNING_TASKS, running, running);
+    }
+
+    @Override
     void pass(Duration time) {
         passUntil(recorder.now() + time.toMillis());
     }

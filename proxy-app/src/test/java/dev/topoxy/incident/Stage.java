@@ -102,6 +102,11 @@ final class Stage implements AutoCloseable {
         });
     }
 
+    /** Starts another gateway. */
+    Proxy gateway(String name) {
+        return start(name, KafkaBroker.INTERNAL, Mode.GATEWAY, Map.of());
+    }
+
     /** Starts another sidecar. */
     Proxy sidecar(String name) {
         return start(name, KafkaBroker.INTERNAL, Mode.SIDECAR, Map.of());

@@ -75,6 +75,9 @@ abstract class Watch {
         pass(time);
     }
 
+    /** Expects that only a part of the application's tasks run. */
+    abstract void expectTasks(int running, int total);
+
     /** Lets time pass. */
     abstract void pass(Duration time);
 
