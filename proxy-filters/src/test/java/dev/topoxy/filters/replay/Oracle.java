@@ -219,6 +219,11 @@ final class Oracle {
         fault.words().stream()
                 .filter(words -> !Shown.sentences(problem).contains(words))
                 .forEach(words -> report(shown, Violation.Type.WRONG_WORDS, "\"" + words + "\"", problem));
+        if (recording.marks(Recovered.class).stream()
+                .anyMatch(recovery -> recovery.at() <= fault.began()
+                        && problem.since().isBefore(recording.start().plusMillis(recovery.at())))) {
+            report(shown, Violation.Type.WRONG_WORDS, "a start after the last recovery", problem);
+        }
         if (fault.offset() != Mark.NO_OFFSET
                 && !(problem.offset().equals(OptionalLong.of(fault.offset()))
                         && problem.command().orElse("").contains("--partition 0 --offset " + fault.offset()))) {
