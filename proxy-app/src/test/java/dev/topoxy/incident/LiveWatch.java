@@ -105,11 +105,9 @@ final class LiveWatch extends Watch {
 
     @Override
     void expectTasks(int running, int total) {
-        await(
-                Scene.PATIENCE,
-                details -> assertThat(List.of(figure(details, Quantity.RUNNING_TASKS), figure(details, Quantity.TASKS)))
-                        .as("running tasks, and all")
-                        .containsExactly((double) running, (double) total));
+        JsonNode details = answer();
+        assertThat(figure(details, Quantity.RUNNING_TASKS)).as("running tasks").isEqualTo(running);
+        assertThat(figure(details, Quantity.TASKS)).as("tasks").isEqualTo(total);
     }
 
     /** Returns a number from the details, or -1 if it is unknown. */

@@ -15,9 +15,18 @@ import java.util.Optional;
 /** A running proxy, and its API. */
 record Proxy(ProxyProcess process, ProxyApi api) {
 
-    /** Starts a proxy with default settings, except for the store of a sidecar or a viewer. */
+    /**
+     * Starts a proxy with default settings, except for its store.
+     *
+     * @param store the section {@code topology.description}, or empty for the default
+     */
     static Proxy start(
-            Optional<Path> otherRelease, String brokers, Mode mode, Map<String, String> environment, Path log) {
+            Optional<Path> otherRelease,
+            String brokers,
+            Mode mode,
+            Optional<String> store,
+            Map<String, String> environment,
+            Path log) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String admin = "127.0.0.1:" + FreePorts.one();
         String yaml = """
@@ -26,9 +35,8 @@ record Proxy(ProxyProcess process, ProxyApi api) {
                 bootstrap.servers: %s
                 listen: %s
             """.formatted(brokers, listen)
-                + (mode == Mode.GATEWAY
-                        ? ""
-                        : "    topology.description: {group.streams.topology.description.class: kafka}\n")
+                + store.map(section -> "    topology.description: " + section + "\n")
+                        .orElse("")
                 + "mode: " + mode.name().toLowerCase(Locale.ROOT) + "\n"
                 + "admin: {listen: " + admin + "}\n";
         try {

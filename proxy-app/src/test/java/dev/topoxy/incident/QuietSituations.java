@@ -4,6 +4,7 @@ import static dev.topoxy.incident.Setup.CLASSIC;
 import static dev.topoxy.incident.Setup.STREAMS;
 
 import dev.topoxy.filters.recording.Mark.Quantity;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ final class QuietSituations {
             Incident.of("standby-balance", CLASSIC.times(2), QuietSituations::standbyTasksEvenOutTheLoad),
             Incident.of("overlapping-transactions", CLASSIC.exactlyOnce(), QuietSituations::transactionsOverlap),
             Incident.of("trailing-markers", CLASSIC, QuietSituations::consumerCommitsBeforeMarkers),
+            Incident.of("markers-after-stop", STREAMS, QuietSituations::stoppedApplicationHasOnlyMarkersLeft),
             Incident.of("quiet-topic", CLASSIC, QuietSituations::consumerWaitsOnQuietTopic),
             Incident.of("foreign-key-join", STREAMS, QuietSituations::joinDropsStaleResponses),
             Incident.of("last-marker", CLASSIC.exactlyOnce(), QuietSituations::inputEndsWithMarker),
@@ -100,9 +102,7 @@ final class QuietSituations {
 
     /** Partition 0 ends with two commit markers, and partition 1 with an aborted transaction. */
     private static void consumerCommitsBeforeMarkers(Scene scene) throws Exception {
-        Proxy proxy = scene.stage.gateway(scene.name);
-        scene.use(proxy);
-        scene.watch.lookAt(proxy.api());
+        Proxy proxy = ownProxy(scene);
         scene.settings.put("isolation.level", "read_committed");
         scene.settings.put("enable.auto.commit", false);
         AtomicBoolean stops = new AtomicBoolean();
@@ -127,9 +127,7 @@ final class QuietSituations {
         scene.watch.expectFigure(Quantity.LAG, 0, 0);
 
         // The consumer has already fetched the markers, so the new process never sees them.
-        Instant stopped = Instant.now();
-        proxy.process().restart();
-        scene.restarted(proxy, stopped);
+        restart(scene, proxy);
         staysHealthy(scene, Duration.ofMinutes(2));
         scene.watch.expectFigure(Quantity.LAG, 0, 0);
 
@@ -138,6 +136,40 @@ final class QuietSituations {
         scene.watch.note("the consumer has stopped");
         scene.watch.expectQuiet(Duration.ofMinutes(3));
         scene.watch.expectFigure(Quantity.LAG, 0, 0);
+    }
+
+    /** The application has read the records of two open transactions. Nobody ever fetches their markers. */
+    private static void stoppedApplicationHasOnlyMarkersLeft(Scene scene) throws Exception {
+        Proxy proxy = ownProxy(scene);
+        scene.burst(10);
+        scene.start(scene.copying());
+        scene.awaitWorking();
+        try (var one = transactional(scene, "loader-1");
+                var other = transactional(scene, "loader-2")) {
+            one.beginTransaction();
+            other.beginTransaction();
+            write(scene, one, 0);
+            write(scene, other, 0);
+            scene.awaitProgress();
+            scene.stop();
+            one.commitTransaction();
+            other.commitTransaction();
+        }
+        restart(scene, proxy);
+        scene.watch.expectQuiet(Duration.ofMinutes(4));
+    }
+
+    private static Proxy ownProxy(Scene scene) throws IOException {
+        Proxy proxy = scene.stage.gateway(scene.name);
+        scene.use(proxy);
+        scene.watch.lookAt(proxy.api());
+        return proxy;
+    }
+
+    private static void restart(Scene scene, Proxy proxy) {
+        Instant stopped = Instant.now();
+        proxy.process().restart();
+        scene.restarted(proxy, stopped);
     }
 
     /** Commits the offset after each last record, and not the position, which would be after the markers. */

@@ -8,6 +8,8 @@ import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -29,6 +31,9 @@ final class Stage implements AutoCloseable {
     private static final Logger CLIENT_LOG = (Logger) LoggerFactory.getLogger("org.apache.kafka");
 
     private static final @Nullable Level CLIENT_LOG_LEVEL = CLIENT_LOG.getLevel();
+
+    private static final String STORE_CLASS = "group.streams.topology.description.class";
+    private static final Optional<String> SHARED_STORE = Optional.of("{" + STORE_CLASS + ": kafka}");
 
     final KafkaCluster cluster;
 
@@ -98,13 +103,15 @@ final class Stage implements AutoCloseable {
             case SIDECARS ->
                 List.of(
                         sidecar("sidecar-0"),
-                        start(otherRelease, "sidecar-1", KafkaBroker.INTERNAL, Mode.SIDECAR, Map.of()));
+                        start(otherRelease, "sidecar-1", KafkaBroker.INTERNAL, Mode.SIDECAR, SHARED_STORE, Map.of()));
         });
     }
 
-    /** Starts another gateway. */
-    Proxy gateway(String name) {
-        return start(name, KafkaBroker.INTERNAL, Mode.GATEWAY, Map.of());
+    /** Starts another gateway, with a {@code file} store. */
+    Proxy gateway(String name) throws IOException {
+        Path data = Files.createTempDirectory(directory, "data-");
+        String store = "{%s: file, plugin.config: {directory: '%s'}}".formatted(STORE_CLASS, data);
+        return start(Optional.empty(), name, KafkaBroker.INTERNAL, Mode.GATEWAY, Optional.of(store), Map.of());
     }
 
     /** Starts another sidecar. */
@@ -118,13 +125,24 @@ final class Stage implements AutoCloseable {
     }
 
     private Proxy start(String name, String listener, Mode mode, Map<String, String> environment) {
-        return start(Optional.empty(), name, listener, mode, environment);
+        return start(
+                Optional.empty(),
+                name,
+                listener,
+                mode,
+                mode == Mode.GATEWAY ? Optional.empty() : SHARED_STORE,
+                environment);
     }
 
     private Proxy start(
-            Optional<Path> release, String name, String listener, Mode mode, Map<String, String> environment) {
-        Proxy proxy =
-                Proxy.start(release, cluster.bootstrap(listener), mode, environment, directory.resolve(name + ".log"));
+            Optional<Path> release,
+            String name,
+            String listener,
+            Mode mode,
+            Optional<String> store,
+            Map<String, String> environment) {
+        Proxy proxy = Proxy.start(
+                release, cluster.bootstrap(listener), mode, store, environment, directory.resolve(name + ".log"));
         started.add(proxy);
         return proxy;
     }

@@ -75,7 +75,7 @@ abstract class Watch {
         pass(time);
     }
 
-    /** Expects that only a part of the application's tasks run. */
+    /** Expects that only a part of the application's tasks run at this moment. */
     abstract void expectTasks(int running, int total);
 
     /** Lets time pass. */
