@@ -296,8 +296,12 @@ final class PartitionFigures {
                 && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
     }
 
+    /** Returns whether few offsets wait, nobody has fetched them, and markers may follow what was fetched. */
     private boolean mayBeMarkers() {
-        return facts.fetch().isEmpty() && records() <= Position.LIKELY_MARKERS;
+        return records() <= Position.LIKELY_MARKERS
+                && facts.fetch()
+                        .map(fetch -> fetch.expectsMarker() && fetch.recordsTo() <= progress.offset())
+                        .orElse(true);
     }
 
     /** Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. */

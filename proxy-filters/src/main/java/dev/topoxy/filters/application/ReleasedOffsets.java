@@ -64,6 +64,13 @@ final class ReleasedOffsets {
         long order =
                 shared.member().isPresent() ? Long.MAX_VALUE : shared.readAt().toEpochMilli();
         return new PartitionFacts.Fetch(
-                "", offset, shared.readAt(), order, new PartitionFacts.Seek(offset, shared.readAt(), false), -1, 1);
+                "",
+                offset,
+                shared.readAt(),
+                order,
+                new PartitionFacts.Seek(offset, shared.readAt(), false),
+                -1,
+                1,
+                false);
     }
 }

@@ -10,6 +10,15 @@ import java.util.Arrays;
  */
 final class BatchHeaders {
 
+    /** What a batch holds for the application. */
+    enum Content {
+        RECORDS,
+        /** Records that a marker follows sooner or later. */
+        RECORDS_OF_TRANSACTION,
+        /** A marker, or aborted records that the consumer skips. */
+        NOTHING
+    }
+
     /** Gets the batches in order. */
     @FunctionalInterface
     interface Listener {
@@ -17,9 +26,8 @@ final class BatchHeaders {
          * Gets one batch.
          *
          * @param to the offset after it
-         * @param delivered false for a marker, and for aborted records
          */
-        void batch(long from, long to, boolean delivered);
+        void batch(long from, long to, Content content);
     }
 
     // The positions of fields in the header of a record batch.
@@ -111,14 +119,15 @@ final class BatchHeaders {
         }
         int attributes = header.getShort(ATTRIBUTES);
         boolean control = (attributes & CONTROL) != 0;
-        int transaction =
-                (attributes & TRANSACTIONAL) == 0 ? -1 : findAborted(header.getLong(PRODUCER_ID), first + delta);
+        boolean isTransactional = (attributes & TRANSACTIONAL) != 0;
+        int transaction = isTransactional ? findAborted(header.getLong(PRODUCER_ID), first + delta) : -1;
         if (control && transaction >= 0) {
             // The producer's next marker ends its aborted transaction.
             aborted[transaction + 1] = Long.MAX_VALUE;
         }
-        listener.batch(first, first + delta + 1, !control && transaction < 0);
-        plainBatches = (attributes & TRANSACTIONAL) == 0 ? plainBatches + 1 : 0;
+        Content records = isTransactional ? Content.RECORDS_OF_TRANSACTION : Content.RECORDS;
+        listener.batch(first, first + delta + 1, control || transaction >= 0 ? Content.NOTHING : records);
+        plainBatches = isTransactional ? 0 : plainBatches + 1;
         return plainBatches >= MAX_PLAIN_BATCHES && abortedEnd == 0 ? Long.MAX_VALUE : rest;
     }
 

@@ -275,12 +275,12 @@ final class FetchObserver implements FieldObserver {
         }
     }
 
-    private void batch(long from, long to, boolean delivered) {
+    private void batch(long from, long to, BatchHeaders.Content content) {
         fetchedFrom(from);
         TrackedOffsets group = returned.group;
         if (group != null && partition != null) {
             synchronized (group) {
-                partition.fetch().batch(from, to, delivered);
+                partition.fetch().batch(from, to, content);
             }
         }
     }

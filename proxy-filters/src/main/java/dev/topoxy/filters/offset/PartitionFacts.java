@@ -71,9 +71,17 @@ public record PartitionFacts(
      * @param recordsTo the offset after the last record that was seen, or a negative number. Later offsets up to that of
      *     the fetch hold markers and aborted records, or were fetched before the proxy started.
      * @param recordShare the part of the recent offsets that held records
+     * @param expectsMarker whether it has got records of a transaction, and no marker since
      */
     public record Fetch(
-            String clientId, long offset, Instant at, long order, Seek seek, long recordsTo, double recordShare) {}
+            String clientId,
+            long offset,
+            Instant at,
+            long order,
+            Seek seek,
+            long recordsTo,
+            double recordShare,
+            boolean expectsMarker) {}
 
     /**
      * Where a consumer began to fetch.
@@ -157,7 +165,8 @@ public record PartitionFacts(
                     last.order,
                     last.seek,
                     withRecords.recordsTo,
-                    withRecords.recordShare);
+                    withRecords.recordShare,
+                    withRecords.expectsMarker);
         });
     }
 

@@ -28,6 +28,7 @@ final class TrackedFetch {
     private long rejected = -1;
 
     private long recordsTo = -1;
+    private boolean expectsMarker;
     private float recordOffsets;
     private float emptyOffsets;
 
@@ -86,13 +87,14 @@ final class TrackedFetch {
      * Records a fetched batch.
      *
      * @param to the offset after the batch
-     * @param delivered false for a marker, and for aborted records that the consumer skips
      */
-    void batch(long from, long to, boolean delivered) {
-        if (delivered) {
+    void batch(long from, long to, BatchHeaders.Content content) {
+        if (content != BatchHeaders.Content.NOTHING) {
             recordsTo = to;
             recordOffsets += (float) (to - from);
+            expectsMarker |= content == BatchHeaders.Content.RECORDS_OF_TRANSACTION;
         } else {
+            expectsMarker = false;
             emptyOffsets += (float) (to - from);
         }
     }
@@ -137,6 +139,7 @@ final class TrackedFetch {
                         time.toEpochMilli(),
                         new PartitionFacts.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
                         recordsTo,
-                        emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets)));
+                        emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets),
+                        expectsMarker));
     }
 }

@@ -45,7 +45,8 @@ class GroupFactsTest {
                                         offset.getAsLong(),
                                         new PartitionFacts.Seek(offset.getAsLong(), time.get(), random.nextBoolean()),
                                         offset.getAsLong(),
-                                        1)),
+                                        1,
+                                        false)),
                         maybe(
                                 random,
                                 new PartitionFacts.Log(
