@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Harm that has not begun.
  *
- * @param deadline when it can begin at the latest, if time alone brings it about
+ * @param deadline when it can begin, if time alone brings it about
  * @param command for the first of the topics
  * @param ifIntended lines of the configuration that declare it normal
  */

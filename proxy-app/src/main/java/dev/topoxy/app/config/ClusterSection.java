@@ -70,7 +70,7 @@ final class ClusterSection {
             "broker.queries",
             Types.BOOLEAN,
             "true",
-            "Whether Topoxy asks the brokers for the [lag](applications.md#lag) of stopped and blocked applications.");
+            "Whether Topoxy asks the brokers for the [lag](applications.md#lag) of stopped and blocked applications, and for what shows [risks](risks.md).");
 
     static final ConfigKey<Boolean> DISCOVER = ConfigKey.of(
             "discover",

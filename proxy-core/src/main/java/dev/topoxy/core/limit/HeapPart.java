@@ -33,6 +33,8 @@ public enum HeapPart {
 
     OTLP_QUEUE("telemetry", 12),
 
+    CLIENT_SETTINGS("risks", 30, Loss.OWN_GROUPS, "Risks in the settings of clients may be missing"),
+
     TOPOLOGY_SUMMARIES("admin", 25),
     DRAWINGS("admin", 12),
     ALERTS("admin", 12, Loss.OWN_GROUPS, "Webhooks may not be told about some problems"),

@@ -107,7 +107,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 clock);
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
-        ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, share, clock);
+        ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
         observers = Feature.inOrder(List.of(
                 groups,
                 new ClassicGroups(groups, share),

@@ -204,6 +204,8 @@ final class BrokerFacts implements RiskFacts {
                 .collect(Collectors.toSet());
         Map<TopicPartition, Long> starts =
                 queries.offsets(partitions, BrokerQueries.Bound.START).values();
+        Map<TopicPartition, Long> ends =
+                queries.offsets(partitions, BrokerQueries.Bound.END).values();
         return topic -> {
             List<UnreadRecords> all = unread.getOrDefault(topic, List.of());
             return all.stream()
@@ -213,9 +215,10 @@ final class BrokerFacts implements RiskFacts {
                     / Math.max(
                             1,
                             all.stream()
-                                    .mapToLong(each -> each.end()
-                                            - starts.getOrDefault(
-                                                    each.partition().name(), 0L))
+                                    .mapToLong(each ->
+                                            ends.getOrDefault(each.partition().name(), each.end())
+                                                    - starts.getOrDefault(
+                                                            each.partition().name(), 0L))
                                     .sum());
         };
     }

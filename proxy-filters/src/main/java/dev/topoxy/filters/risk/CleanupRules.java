@@ -78,10 +78,12 @@ final class CleanupRules {
                 .filter(time -> time.compareTo(ADDITIONAL_RETENTION) >= 0)
                 .isPresent();
         boolean mayRetainDuplicates = isJoin
-                || (hasRetentionOfWindows
-                        && requested.filter(CleanupPolicy::compacts).isEmpty()
-                        && !GENERATED_STORE.matcher(topic).find());
-        if (!actual.compacts() && !mayRetainDuplicates) {
+                || (hasRetentionOfWindows && !GENERATED_STORE.matcher(topic).find());
+        // Such a store loses nothing without compaction, as long as the retention is what it has asked for.
+        boolean expiresAnyway = requested
+                .filter(policy -> policy.compacts() && policy.retention().isPresent())
+                .isPresent();
+        if (!actual.compacts() && !mayRetainDuplicates && !expiresAnyway) {
             inspection.found(Risk.of(
                             Kind.CHANGELOG_NOT_COMPACTED,
                             "Changelog " + topic + " is not compacted",

@@ -7,6 +7,8 @@ import dev.topoxy.filters.risk.Risk.Kind;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.Operation;
 import java.util.List;
+import java.util.Set;
+import dev.topoxy.filters.application.PartitionOffsets;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
@@ -17,7 +19,8 @@ final class ClientRules {
     private ClientRules() {}
 
     static void isolation(Inspection inspection) {
-        List<String> topics = inspection.clients().topicsReadUncommitted();
+        Set<String> inputs = inspection.application().offsets().partitions().stream().map(PartitionOffsets::topic).collect(Collectors.toSet());
+List<String> topics = inspection.clients().topicsReadUncommitted().stream().filter(inputs::contains).toList();
         if (!topics.isEmpty()) {
             inspection.found(Risk.of(
                             Kind.READS_UNCOMMITTED,

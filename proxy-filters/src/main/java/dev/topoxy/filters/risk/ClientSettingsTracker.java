@@ -7,14 +7,17 @@ import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Shared;
+import dev.topoxy.filters.offset.CleanupPolicy;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.Traffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,7 +25,7 @@ import java.util.stream.Stream;
 /** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
 public final class ClientSettingsTracker implements Feature {
 
-    private static final Duration EXPIRY = Duration.ofDays(1);
+    private static final Duration EXPIRY = Duration.ofDays(14);
 
     /** Restores that are further apart are separate ones. */
     private static final Duration RESTORE_PAUSE = Duration.ofSeconds(30);
@@ -37,6 +40,9 @@ public final class ClientSettingsTracker implements Feature {
      */
     private record Restoring(Instant from, long bytes) {}
 
+    /** What outlives the process. It is stored, so its names must stay. */
+    record CreatedChangelogs(Map<String, CleanupPolicy> topics) {}
+
     private final Traffic traffic;
     private final ModelClock clock;
     private final BoundedMap<String, ClientSettings> here;
@@ -48,11 +54,13 @@ public final class ClientSettingsTracker implements Feature {
      *
      * @param groups the share for groups, of which this object fills a part
      */
-    public ClientSettingsTracker(Traffic traffic, Fleet fleet, HeapShare groups, ModelClock clock) {
+    public ClientSettingsTracker(
+            Traffic traffic, Fleet fleet, Checkpoints checkpoints, HeapShare groups, ModelClock clock) {
         this.traffic = traffic;
         this.clock = clock;
-        here = new BoundedMap<>(groups.part(HeapPart.RISKS), EXPIRY, clock::nanoTime);
-        restores = new BoundedMap<>(groups.part(HeapPart.RISKS), RESTORE_PAUSE, clock::nanoTime);
+        HeapShare share = groups.part(HeapPart.RISKS).part(HeapPart.CLIENT_SETTINGS);
+        here = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
+        restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
         elsewhere = fleet.share(
                 "clients",
                 ClientSettings.class,
@@ -60,6 +68,17 @@ public final class ClientSettingsTracker implements Feature {
                         () -> traffic.groupIds(
                                 id -> fleet.groups().membership(id).isPresent()),
                         id -> Optional.ofNullable(here.get(id))));
+        // Clients repeat all else after a restart, but create a topic only once.
+        checkpoints.register(
+                "changelogs",
+                CreatedChangelogs.class,
+                id -> Optional.of(of(id).createdChangelogs())
+                        .filter(topics -> !topics.isEmpty())
+                        .map(CreatedChangelogs::new),
+                (id, saved, savedAt) -> here.compute(
+                        id,
+                        known ->
+                                ClientSettings.created(saved.topics).and(known == null ? ClientSettings.NONE : known)));
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param title one clause that names the risk
  * @param text what will be lost and when, and what to do
  * @param topics the topics that it concerns, sorted
- * @param deadline when the harm can begin at the latest, if time alone brings it about
+ * @param deadline when the harm can begin, if time alone brings it about
  * @param command shell command that removes the risk or shows more, for the first of the topics
  */
 public record Risk(
