@@ -113,7 +113,12 @@ public final class KafkaBroker {
         jvm.ifPresent(ChildJvm::kill9);
     }
 
-    public boolean isAlive() {
+    /** Freezes the broker until {@link #resume}. The controller fences it, as it does one that is cut off. */
+public void suspend() { jvm.ifPresent(ChildJvm::suspend); }
+
+public void resume() { jvm.ifPresent(ChildJvm::resume); }
+
+public boolean isAlive() {
         return jvm.map(ChildJvm::isAlive).orElse(false);
     }
 
