@@ -2,13 +2,11 @@ package dev.topoxy.filters.offset;
 
 import dev.topoxy.filters.offset.BrokerQueries.Answers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -16,7 +14,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.common.KafkaFuture;
@@ -163,26 +160,6 @@ final class AdminTopicQueries implements TopicQueries {
                             .forEach((partition, replica) -> sizes.merge(partition, replica.size(), Math::max)));
         }
         return new Answers<>(Map.of(CLUSTER, sizes), Map.of());
-    }
-
-    @Override
-    public Answers<TopicPartition, OptionalLong> firstOffsetsSince(Map<TopicPartition, Instant> times) {
-        return inBatches(
-                times.keySet(),
-                SEARCHES_PER_REQUEST,
-                batch -> queries.ask(batch, admin -> {
-                    // Negative timestamps have other meanings.
-                    var result = admin.listOffsets(batch.stream()
-                            .collect(Collectors.toMap(
-                                    each -> each,
-                                    each -> OffsetSpec.forTimestamp(Math.max(
-                                            0,
-                                            times.getOrDefault(each, Instant.EPOCH)
-                                                    .toEpochMilli())))));
-                    return partition -> result.partitionResult(partition)
-                            .thenApply(found ->
-                                    found.offset() < 0 ? OptionalLong.empty() : OptionalLong.of(found.offset()));
-                }));
     }
 
     private <V> Answers<String, V> aboutCluster(Function<Admin, KafkaFuture<V>> send) {

@@ -2,9 +2,7 @@ package dev.topoxy.filters.offset;
 
 import dev.topoxy.filters.offset.BrokerQueries.Answers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
@@ -57,11 +55,6 @@ public interface TopicQueries {
 
     /** Returns the bytes in the largest replica of each partition of the cluster. Needs DESCRIBE on the cluster. */
     default Answers<String, Map<TopicPartition, Long>> sizes(Set<Integer> brokers) {
-        return Answers.none();
-    }
-
-    /** Returns the first offset of each partition whose record is not older than a time. Needs DESCRIBE on the topics. */
-    default Answers<TopicPartition, OptionalLong> firstOffsetsSince(Map<TopicPartition, Instant> times) {
         return Answers.none();
     }
 }

@@ -160,7 +160,7 @@ final class BrokerFacts implements RiskFacts {
         }
         oldRecords.update(List.copyOf(waiting.keySet()), name -> intervals.getOrDefault(name, SOMETIMES), due -> {
             waiting.keySet().retainAll(due);
-            return RecordAges.ask(topics, waiting, clock.instant());
+            return RecordAges.ask(queries, waiting, clock.instant());
         });
     }
 

@@ -1,16 +1,17 @@
 package dev.topoxy.filters.risk;
 
+import dev.topoxy.filters.offset.BrokerQueries;
 import dev.topoxy.filters.offset.BrokerQueries.Answers;
-import dev.topoxy.filters.offset.TopicQueries;
+import dev.topoxy.filters.offset.BrokerQueries.Stamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -29,6 +30,11 @@ final class RecordAges {
             return unread.partition().name();
         }
 
+        /** Negative timestamps have other meanings in a request. */
+        Instant timeBefore(Instant now, double part) {
+            return Collections.max(List.of(Instant.EPOCH, now.minus(used(part))));
+        }
+
         Duration used(double part) {
             return Duration.ofMillis((long) (retention.toMillis() * part));
         }
@@ -38,7 +44,7 @@ final class RecordAges {
 
     /** Returns the old records of each application. Blocks. */
     static Answers<String, List<RiskFacts.OldRecords>> ask(
-            TopicQueries queries, Map<String, List<Waiting>> applications, Instant now) {
+            BrokerQueries queries, Map<String, List<Waiting>> applications, Instant now) {
         Map<String, List<RiskFacts.OldRecords>> found = new HashMap<>();
         Map<String, Throwable> errors = new HashMap<>();
         applications.keySet().forEach(name -> found.put(name, new ArrayList<>()));
@@ -46,15 +52,19 @@ final class RecordAges {
         for (int i = 0; i < STEPS.length && !open.isEmpty(); i++) {
             double step = STEPS[i];
             Map<TopicPartition, Instant> times = new HashMap<>();
-            open.values().forEach(all -> all.forEach(each -> times.put(each.partition(), now.minus(each.used(step)))));
-            Answers<TopicPartition, OptionalLong> answers = queries.firstOffsetsSince(times);
+            open.values().forEach(all -> all.forEach(each -> times.put(each.partition(), each.timeBefore(now, step))));
+            Answers<TopicPartition, Optional<Stamp>> answers = queries.firstRecords(times);
             if (answers.equals(Answers.none())) {
                 return Answers.none();
             }
             Map<String, List<Waiting>> older = new HashMap<>();
             open.forEach((name, all) -> all.forEach(each -> {
-                OptionalLong first = answers.values().get(each.partition());
-                long before = first == null ? -1 : first.orElse(each.unread.end());
+                long before = answers.values().containsKey(each.partition())
+                        ? answers.values()
+                                .get(each.partition())
+                                .map(Stamp::offset)
+                                .orElse(each.unread.end())
+                        : -1;
                 if (each.unread.hasRecordsBefore(before)) {
                     Objects.requireNonNull(found.get(name))
                             .add(new RiskFacts.OldRecords(

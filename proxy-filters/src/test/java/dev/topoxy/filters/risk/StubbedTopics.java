@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -69,7 +68,10 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
             Map<String, String> all = new HashMap<>(Map.of("retention.ms", "604800000", "min.insync.replicas", "2"));
             all.putAll(own);
             return new LogSettings(
-                    CleanupPolicy.of(all), own.containsKey("retention.ms"), Optional.ofNullable(all.get("min.insync.replicas")).map(Integer::valueOf), Optional.of(false));
+                    CleanupPolicy.of(all),
+                    own.containsKey("retention.ms"),
+                    Optional.ofNullable(all.get("min.insync.replicas")).map(Integer::valueOf),
+                    Optional.of(false));
         });
     }
 
@@ -80,12 +82,18 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
 
     @Override
     public Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
-        return answer("requested", groups, group -> Optional.ofNullable(requested.get(group)).orElseThrow());
+        return answer(
+                "requested",
+                groups,
+                group -> Optional.ofNullable(requested.get(group)).orElseThrow());
     }
 
     @Override
     public Answers<String, Set<Integer>> brokers() {
-        return answer("brokers", Set.of(CLUSTER), any -> IntStream.range(0, brokers).boxed().collect(Collectors.toSet()));
+        return answer(
+                "brokers",
+                Set.of(CLUSTER),
+                any -> IntStream.range(0, brokers).boxed().collect(Collectors.toSet()));
     }
 
     @Override
@@ -104,13 +112,21 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
     }
 
     @Override
-    public Answers<TopicPartition, OptionalLong> firstOffsetsSince(Map<TopicPartition, Instant> times) {
-        return answer("ages", times.keySet(), partition -> OptionalLong.of(
-                Math.max(0, times.getOrDefault(partition, Instant.MIN).getEpochSecond() - firstRecord.getEpochSecond())));
+    public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        return answer("ages", times.keySet(), partition -> {
+            Instant time = times.getOrDefault(partition, Instant.MIN);
+            return Optional.of(new Stamp(Math.max(0, time.getEpochSecond() - firstRecord.getEpochSecond()), time));
+        });
     }
 
     @Override
-    public Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> commits(Map<String, Set<TopicPartition>> partitions) {
+    public Optional<Set<String>> emptyGroups() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> commits(
+            Map<String, Set<TopicPartition>> partitions) {
         return Answers.none();
     }
 
