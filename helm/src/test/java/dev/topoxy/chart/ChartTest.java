@@ -64,6 +64,9 @@ class ChartTest {
                         GATEWAY + "settings: {limits: {max.connections: 100}, connect.timeout.ms: 5000}\n"
                                 + "clusterSettings: {topology.description: {refresh: never}, proxy.protocol: allowed,"
                                 + " proxy.protocol.trusted: [10.0.0.0/8], upstream: {proxy.protocol.send: true}}\n",
+                        SIDECAR + VIEWER
+                                + "settings: {normal: [{applications: [retry-*], clusters: [main], max.delay.ms: 15m,"
+                                + " max.stopped.ms: 90000000, ignore: [hot_partition]}]}\n",
                         GATEWAY + "networkPolicy: {enabled: true, clients: [{podSelector: {}}], brokers: [{ipBlock:"
                                 + " {cidr: 10.0.0.0/8}}], monitoring: [{namespaceSelector: {}}]}\n",
                         GATEWAY + "image: {digest: 'sha256:" + "0".repeat(64) + "', pullSecrets: [r]}\n"

@@ -85,7 +85,12 @@ class ChartSchemaReferenceTest {
         }
         for (Section inner : section.sections()) {
             if (!OF_THE_CHART.contains(inner.path().replaceFirst("\\[]$", ""))) {
-                properties.set(section.nameOf(inner), schema(inner.path()));
+                ObjectNode one = schema(inner.path());
+                properties.set(
+                        section.nameOf(inner),
+                        inner.path().endsWith("[]")
+                                ? MAPPER.createObjectNode().put("type", "array").set("items", one)
+                                : one);
             }
         }
         return schema;
