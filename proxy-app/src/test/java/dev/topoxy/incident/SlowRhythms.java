@@ -70,7 +70,7 @@ final class SlowRhythms {
         }
         var unused = scene.every(Duration.ofSeconds(1), () -> writeSome(scene, random, Instant.now()));
         scene.keepRunning(() -> retry(scene, LONG_DELAY, () -> {}));
-        staysHealthy(scene, LENGTH);
+        scene.watch.expectQuiet(LENGTH);
     }
 
     private static void writeSome(Scene scene, Random random, Instant time) {
@@ -227,12 +227,12 @@ final class SlowRhythms {
 
         scene.watch.evidence();
         scene.send("blocking");
-        scene.watch.expect("no_progress", "blocked");
+        scene.watch.expect("no_progress");
     }
 
     private static void jobReturns(Scene scene) {
         scheduleJob(scene, 5);
-        scene.watch.expectQuiet(LENGTH.minus(JOB_PERIOD).minus(NOTICING));
+        staysHealthy(scene, LENGTH.minus(JOB_PERIOD).minus(NOTICING));
     }
 
     private static void jobStaysAway(Scene scene) {

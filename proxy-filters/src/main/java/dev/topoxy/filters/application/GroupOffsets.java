@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param partitions sorted by topic and number
  * @param outputs the partitions that the group has written to recently
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
-  * @param lastFetchWithoutMember last fetch of its consumers, if they assign their partitions themselves
+ * @param withoutMembers present if its consumers assign their partitions themselves
  * @param commitInterval the time within which it usually commits; at least 30 s
  * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
  * @param lastStall the latest period that is over in which records waited for longer than that
@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 public record GroupOffsets(
         List<PartitionOffsets> partitions,
         List<Output> outputs,
-        Optional<Instant> lastCommit, Optional<Instant> lastFetchWithoutMember,
+        Optional<Instant> lastCommit,
+        Optional<WithoutMembers> withoutMembers,
         Duration commitInterval,
         Optional<Duration> usualPause,
         Optional<Stalled> lastStall,
@@ -53,7 +54,8 @@ public record GroupOffsets(
     public static final GroupOffsets NONE = new GroupOffsets(
             List.of(),
             List.of(),
-            Optional.empty(), Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Duration.ZERO,
             Optional.empty(),
             Optional.empty(),
@@ -61,6 +63,14 @@ public record GroupOffsets(
             false,
             false,
             Optional.empty());
+
+    /**
+     * The signs of life of a group that has no members.
+     *
+     * @param lastFetch empty unless a running proxy has recognized its consumers, which takes a commit
+     * @param commitsWithin the time after which a missing commit shows that it no longer works
+     */
+    public record WithoutMembers(Optional<Instant> lastFetch, Duration commitsWithin) {}
 
     /** A time during which records waited in a partition without a commit. */
     public record Stalled(Instant from, Instant to) {}
@@ -79,7 +89,9 @@ public record GroupOffsets(
         return new GroupOffsets(
                 matching,
                 outputs,
-                lastCommit, lastFetchWithoutMember, commitInterval,
+                lastCommit,
+                withoutMembers,
+                commitInterval,
                 usualPause,
                 lastStall,
                 lastReset,
@@ -152,6 +164,11 @@ public record GroupOffsets(
 
     private boolean isKnown(Predicate<PartitionOffsets> value) {
         return !incomplete && !partitions.isEmpty() && partitions.stream().allMatch(value);
+    }
+
+    /** Returns the last fetch of its consumers, if they assign their partitions themselves. */
+    public Optional<Instant> lastFetchWithoutMember() {
+        return withoutMembers.flatMap(WithoutMembers::lastFetch);
     }
 
     /** Returns the last time at which the lag was known, if it no longer is. */

@@ -8,6 +8,7 @@ import dev.topoxy.filters.offset.OffsetQuestions;
 import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.Uptime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -137,7 +138,8 @@ final class GroupProgress {
         schedule = schedule.after(
                 read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
                 group.observedUntil(),
-                time -> figures.stream().allMatch(each -> each.isProcessedUntil(time)));
+                // What had waited at the start of the first run is unknown.
+                time -> time <= createdAt || figures.stream().allMatch(each -> each.isProcessedUntil(time)));
         Duration followedFor = Duration.ofMillis(group.now().millis() - createdAt);
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
@@ -174,9 +176,12 @@ final class GroupProgress {
                 stalledFrom = waitingSince < stalledTo ? Math.min(stalledFrom, waitingSince) : waitingSince;
                 stalledTo = Math.max(stalledTo, progress.movedAt());
             }
-            if (waited.compareTo(rhythm.blockedAfter(false)) >= 0) {
+            if (waited.compareTo(rhythm.blockedAfter(fetchedSince != Uptime.NEVER)) >= 0) {
                 // The time of the stall says nothing about how fast the group catches up.
                 progress.measureAnew();
+            } else if (waited.compareTo(rhythm.blockedAfter(false)) >= 0) {
+                // It may only commit rarely, so what its fetches show stays true.
+                progress.positions().clear();
             }
         } else if (move == Move.RESET) {
             resetAt = Math.max(resetAt, progress.movedAt());
@@ -189,6 +194,7 @@ final class GroupProgress {
         if (delay.isPresent()
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             noteDelay(partition.facts().topic(), delay.getAsLong(), progress.movedAt());
+            
         }
         pasts.applyTo(progress, partition.name(), group);
         return figures;
@@ -242,11 +248,7 @@ final class GroupProgress {
                         .flatMap(each ->
                                 group.lastCommitOfReader(each.partition().facts()).stream())
                         .max(Comparator.naturalOrder()),
-                all.stream()
-                        .filter(any -> !group.hasHadMembers())
-                        .flatMap(each -> each.partition().facts().fetch().stream())
-                        .map(PartitionFacts.Fetch::at)
-                        .max(Comparator.naturalOrder()),
+                withoutMembers(all, group, rhythm),
                 rhythm.interval(),
                 schedule.usualPause(),
                 now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
@@ -258,6 +260,18 @@ final class GroupProgress {
                         : judged.stream()
                                 .flatMap(each -> each.whyOffsetsStayUnknown().stream())
                                 .findFirst()));
+    }
+
+    private static Optional<GroupOffsets.WithoutMembers> withoutMembers(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm) {
+        if (group.hasHadMembers() || all.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Instant> lastFetch = all.stream()
+                .flatMap(each -> each.partition().facts().fetch().stream())
+                .map(PartitionFacts.Fetch::at)
+                .max(Comparator.naturalOrder());
+        return Optional.of(new GroupOffsets.WithoutMembers(lastFetch, rhythm.blockedAfter(true)));
     }
 
     /** Returns whether the brokers show commits or members, although no live member uses a proxy. */

@@ -168,7 +168,7 @@ final class PartitionAssessment {
                 .consumedPerSecond(figures.consumedPerSecond())
                 .arrivingPerSecond(figures.arrivingPerSecond())
                 .eventDelay(figures.eventDelay())
-                .trend(memberCommits() ? figures.trend() : Optional.empty())
+                .trend(memberCommits() || figures.advancesByFetches() ? figures.trend() : Optional.empty())
                 .timeliness(figures.timeliness(normalDelay))
                 .blockage(
                         state == PartitionState.BLOCKED

@@ -60,9 +60,10 @@ final class PartitionFigures {
         }
 
         long now = group.observedUntil();
+        long start = facts.log().map(log -> log.start().orElse(0)).orElse(0L);
         progress.note(
                 Condition.BEFORE_FIRST_COMMIT,
-                !group.commits() && position.seek() >= 0 && readableEnd() > position.seek(),
+                !group.commits() && readableEnd() > Math.max(start, position.seek()),
                 now);
         progress.note(Condition.FETCHED, partition.isFetched(group), now);
         facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
@@ -105,6 +106,11 @@ final class PartitionFigures {
                 && (rhythm.isRare() || !rhythm.isKnown())
                 && partition.isFetched(group)
                 && stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    /** Returns whether the group has fetched new records lately, and may not be due to commit them. */
+    boolean advancesByFetches() {
+        return fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0;
     }
 
     /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
@@ -280,13 +286,13 @@ final class PartitionFigures {
 
     /** Returns whether the backlog has kept its size since it was first seen, and is not too old for that. */
     private boolean mayBeConstantDelay() {
-        long arrived = readableEnd() - progress.firstEnd();
-        long processed = progress.offset() - progress.firstOffset();
-        double inLongestDelay =
-                growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0)
-                        * Patience.USUAL_DELAY.duration().toSeconds();
-        return arrived - processed < BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
-                && records() < inLongestDelay;
+        // The end at the last commit takes the sawtooth out of the growth.
+        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress() ? readableEnd() : (long) progress.ends().at(progress.advancedAt());
+        long arrived = Math.max(0, end - progress.firstEnd());
+        long processed = Math.max(0, progress.offset() - progress.firstOffset());
+        double perSecond = Math.max(growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0), progressPerSecond().orElse(0));
+        return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
+                && (perSecond == 0 || records() < perSecond * Patience.USUAL_DELAY.duration().toSeconds());
     }
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */

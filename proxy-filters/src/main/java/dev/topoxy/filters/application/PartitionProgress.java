@@ -260,9 +260,10 @@ final class PartitionProgress {
         return firstEnd;
     }
 
-    /** Returns how long the last processed record had waited, unless it was there before the log was first seen. */
+    /** Returns how long the last processed record had waited, if the log was being watched when it arrived. */
     OptionalLong waitOfLastRecord() {
-        return firstEnd >= 0 && processedTo > firstEnd
+        boolean isEndCurrent = !Patience.OFFSETS.isOverAfter(Duration.ofMillis(movedAt - ends.lastTime()));
+        return firstEnd >= 0 && processedTo > firstEnd && (isEndCurrent || processedTo <= ends.at(movedAt))
                 ? OptionalLong.of(Math.max(0, movedAt - ends.timeAbove(processedTo - 1, movedAt)))
                 : OptionalLong.empty();
     }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.Shared;
+import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.RejectedClient;
 import dev.topoxy.filters.traffic.TopicUse;
@@ -58,6 +59,9 @@ public interface TrafficSource {
 
             @Override
             public void learnMembers(String groupId) {
+                if (fleet.readsAllGroups() && fleet.membership(groupId).equals(Membership.NONE)) {
+                    traffic.learnReaders(groupId, GroupErrors.of(errors.all(groupId)));
+                }
                 traffic.learn(
                         groupId,
                         GroupErrors.of(errors.current(groupId)),

@@ -226,13 +226,15 @@ public final class Applications {
 
     /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
     public boolean isLagNormal(String name) {
+        if (ignoredProblems(name).stream().anyMatch(problem -> problem.kind().delaysOthers())) {
+            return true;
+        } else if (!problems.isWorking(name)) {
+            return false;
+        }
         GroupOffsets offsets = offsetsHere(name);
         Optional<Duration> maxDelay = snapshots.sources().norms().of(name).maxDelay();
-        return ignoredProblems(name).stream().anyMatch(problem -> problem.kind().delaysOthers())
-                || (problems(name).isEmpty() && offsets.usualPause().isPresent())
-                || offsets.age()
-                        .flatMap(age -> maxDelay.filter(max -> age.compareTo(max) <= 0))
-                        .isPresent();
+        return offsets.usualPause().isPresent()
+                || offsets.age().flatMap(age -> maxDelay.filter(max -> age.compareTo(max) <= 0)).isPresent();
     }
 
     /** Returns the risks of an application. They do not change its status. */

@@ -74,13 +74,15 @@ public final class Diagnosis {
         return LossDiagnosis.ofTrimmed(application, keepTooLittle);
     }
 
-    /** Returns whether there is evidence that the application runs, and that it keeps up with all its partitions. */
+    /** Returns whether there is evidence that the application runs and keeps up with all its partitions, or is a job between two runs. */
     public static boolean isWorking(Application application) {
         return application.observed().isComplete()
                 && !followsPause(application)
-                && (application.hasLiveMembers()
-                        || (application.membership().equals(Membership.NONE) && !isStopped(application)))
-                && isKeepingUp(application);
+                && (StopDiagnosis.isInRegularPause(application) || (runs(application) && isKeepingUp(application)));
+    }
+
+    private static boolean runs(Application application) {
+        return application.hasLiveMembers() || (application.membership().equals(Membership.NONE) && !isStopped(application));
     }
 
     /** Returns whether a proxy was paused so recently that no new problem is reported. */

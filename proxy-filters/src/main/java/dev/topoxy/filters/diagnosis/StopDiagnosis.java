@@ -79,24 +79,25 @@ final class StopDiagnosis {
 
     private boolean isLongAgo(Instant signOfLife) {
         // A group without members whose fetches are not seen only shows itself when it commits.
-        boolean onlyCommits = membership.equals(Membership.NONE)
-                && offsets.lastFetchWithoutMember().isEmpty();
-        Duration pause = onlyCommits ? offsets.commitInterval().multipliedBy(2) : Duration.ZERO;
+        Duration pause = offsets.withoutMembers()
+                .filter(group -> group.lastFetch().isEmpty())
+                .map(GroupOffsets.WithoutMembers::commitsWithin)
+                .orElse(Duration.ZERO);
         return Patience.RESTART.isOverAfter(
                 application.observed().since(signOfLife).minus(pause));
     }
 
-    /** Returns the pause of a job that has finished its run, and is not late for the next one. */
-    static Optional<Duration> regularPause(Application application) {
+    /** Returns whether an application is a job that has finished its run, and is not late for the next one. */
+    static boolean isInRegularPause(Application application) {
         StopDiagnosis diagnosis = new StopDiagnosis(application);
-        return diagnosis.lastSignOfLife().filter(any -> !mayRun(application)).flatMap(diagnosis::regularPause);
+        return !mayRun(application) && diagnosis.lastSignOfLife().filter(diagnosis::isRegularPause).isPresent();
     }
 
-    private Optional<Duration> regularPause(Instant since) {
-
+    private boolean isRegularPause(Instant since) {
         return offsets.usualPause()
                 .filter(any -> application.norm().maxStopped().isEmpty() && !wasKilled())
-                .filter(pause -> !isLongAgo(since.plus(pause).plus(pause.dividedBy(4))));
+                .filter(pause -> !isLongAgo(since.plus(pause).plus(pause.dividedBy(4))))
+                .isPresent();
     }
 
     private boolean wasKilled() {
@@ -122,7 +123,7 @@ final class StopDiagnosis {
                             + " the application probably waits for another system.",
                     since));
         }
-        if (regularPause(since).isPresent()) {
+        if (isRegularPause(since)) {
             return Optional.empty();
         }
         // A proxy that has started later does not know when it stopped.

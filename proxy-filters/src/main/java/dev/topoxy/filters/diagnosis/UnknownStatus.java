@@ -22,8 +22,7 @@ public final class UnknownStatus {
                 .whyIncomplete()
                 .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
                         .filter(any -> Diagnosis.followsPause(application)))
-                .or(() -> StopDiagnosis.regularPause(application)
-                        .map(pause -> "It is a job that usually returns after " + HumanReadable.duration(pause) + "."))
+                
                 .or(() -> noMember(application))
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)

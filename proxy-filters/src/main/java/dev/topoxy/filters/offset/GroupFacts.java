@@ -99,9 +99,21 @@ public record GroupFacts(
                 whyUnknown);
     }
 
-    /** Returns what remains true when the proxy is gone. */
+    /**
+     * Returns what remains true when the proxy is gone. The next proxy only recognizes a consumer without a member at its
+     * next commit, so the end of its fetches here says nothing.
+     */
     public GroupFacts withoutProxy() {
         return new GroupFacts(
-                proxy, partitions, List.of(), trails, readsCommitted, hasHadMembers, members, false, Optional.empty());
+                proxy,
+                hasHadMembers
+                        ? partitions
+                        : partitions.stream().map(PartitionFacts::withoutFetch).toList(),
+                List.of(), trails,
+                readsCommitted,
+                hasHadMembers,
+                members,
+                false,
+                Optional.empty());
     }
 }

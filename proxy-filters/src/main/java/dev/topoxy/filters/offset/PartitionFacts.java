@@ -225,6 +225,11 @@ public record PartitionFacts(
                 .orElse(-1L);
     }
 
+    PartitionFacts withoutFetch() {
+        return new PartitionFacts(
+                topic, partition, commit, committer, offeredAt, lookup, Optional.empty(), log, loss, transaction);
+    }
+
     /** Returns the last fetch or lookup, with the id of its client. */
     public Optional<Request> lastClient() {
         return Stream.concat(fetch.map(last -> new Request(last.clientId, last.at)).stream(), lookup.stream())

@@ -34,13 +34,17 @@ public final class Attribution {
         /** A restarted process, whose random id may have changed. */
         SAME_HOST,
         /** A process that may have replaced the member on another host. */
-        SAME_NAME
+        SAME_NAME,
+        /** A consumer without a member whose client id contains its group, on any host. */
+        SAME_READER
     }
 
     /** What matching clients have in common. Parts that may differ are empty. */
     record Key(Match match, String user, boolean streams, String name, String address) {
         static Key of(Match match, ClientName name, Failure.Source source) {
-            boolean anyAddress = match == Match.SAME_NAME || (match == Match.SAME_PROCESS && name.isUnique());
+            boolean anyAddress = match == Match.SAME_NAME
+                    || match == Match.SAME_READER
+                    || (match == Match.SAME_PROCESS && name.isUnique());
             return new Key(
                     match,
                     source.user(),
@@ -65,8 +69,23 @@ public final class Attribution {
 
     /** Records that a coordinator has accepted a client as a member. */
     void accepted(String groupId, ClientName name, Failure.Source member) {
+        claim(groupId, name, member, List.of(Match.SAME_PROCESS, Match.SAME_HOST, Match.SAME_NAME));
+    }
+
+    /**
+     * Records that a coordinator has accepted the commit of a consumer without a member. Its successor on another host
+     * fetches for minutes before it commits, so the client id alone must tell, if it names the group as Flink's does.
+     */
+    void committed(String groupId, ClientName name, Failure.Source reader) {
+        accepted(groupId, name, reader);
+        if (name.process().contains(groupId)) {
+            claim(groupId, name, reader, List.of(Match.SAME_READER));
+        }
+    }
+
+    private void claim(String groupId, ClientName name, Failure.Source member, List<Match> matches) {
         long now = nanoTime.getAsLong();
-        for (Match match : Match.values()) {
+        for (Match match : matches) {
             Key key = Key.of(match, name, member);
             List<String> before = groups(key);
             claims.compute(key, known -> renewed(known == null ? List.of() : known, new Claim(groupId, now)));
@@ -164,7 +183,9 @@ public final class Attribution {
             }
             client = current;
             resolvedVersion = currentVersion;
-            groupIds = groups(Key.of(Match.SAME_PROCESS, name, name.source(current)));
+            Failure.Source source = name.source(current);
+            List<String> ofProcess = groups(Key.of(Match.SAME_PROCESS, name, source));
+            groupIds = ofProcess.isEmpty() ? groups(Key.of(Match.SAME_READER, name, source)) : ofProcess;
         }
     }
 }

@@ -149,7 +149,7 @@ public final class Traffic implements Feature {
         if (group.alive(reader, client, Optional.empty(), now)
                 .filter(time -> period(time) == period(now))
                 .isEmpty()) {
-            attribution.accepted(groupId, name, reader);
+            attribution.committed(groupId, name, reader);
         }
     }
 
@@ -189,6 +189,12 @@ public final class Traffic implements Feature {
                 group.active(ClientRole.OTHER, now.toEpochMilli());
             }
         }
+    }
+
+    /** Learns the consumers of a group without members, whose commits have passed other proxies. */
+    public void learnReaders(String groupId, GroupErrors errors) {
+        errors.instances()
+                .forEach(each -> attribution.committed(groupId, ClientName.of(each.clientId()), each.source()));
     }
 
     /** Returns whether the number of partitions of a topic has passed this proxy, and the others lack it. */

@@ -92,7 +92,8 @@ public final class SimulatedGroup {
         return new GroupOffsets(
                 known.partitions(),
                 known.outputs(),
-                known.lastCommit(), known.lastFetchWithoutMember(),
+                known.lastCommit(),
+                known.withoutMembers(),
                 known.commitInterval(),
                 known.usualPause(),
                 lastStall,

@@ -67,7 +67,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 final class SimulatedConsumer {
 
     private static final int BUFFERED = 1_000;
-    private static final InetAddress ADDRESS = NetUtil.createInetAddressFromIpAddressString("192.0.2.1");
 
     private static final FrameSink BROKER = new FrameSink() {
         @Override
@@ -124,6 +123,7 @@ final class SimulatedConsumer {
     /** The ends of the partitions in each second. */
     private final Map<TopicPartition, List<Long>> ends = new HashMap<>();
 
+    private InetAddress address = NetUtil.createInetAddressFromIpAddressString("192.0.2.1");
     private int epoch;
     private int lastCommit = -1;
     private Simulation.Proxy proxy;
@@ -150,6 +150,12 @@ final class SimulatedConsumer {
         epoch = 0;
     }
 
+    /** Continues with the same client id on another host. */
+    void moveTo(String host) {
+        address = NetUtil.createInetAddressFromIpAddressString(host);
+        connect(proxy);
+    }
+
     /** Sends its fetches through another proxy than its heartbeats and commits, as a load balancer may. */
     void fetchThrough(Simulation.Proxy other) {
         fetchRoute = Optional.of(open(other));
@@ -166,9 +172,9 @@ final class SimulatedConsumer {
     private Observers open(Simulation.Proxy through) {
         ScriptedConnection connection = new ScriptedConnection(new StubBroker(), through.offsets);
         connection.clientId(id);
-        connection.address(ADDRESS);
+        connection.address(address);
         RequestContext context =
-                new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, ADDRESS, 0, 0, id, 0);
+                new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, address, 0, 0, id, 0);
         if (through == proxy) {
             origin = new MemberEvent.Origin(GROUP, id, Protocol.CONSUMER, connection.id(), connection.client());
         }

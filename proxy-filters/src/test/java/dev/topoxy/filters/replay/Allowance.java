@@ -36,13 +36,14 @@ final class Allowance {
     /** From the first heartbeat to an application in the list. */
     private static final long LISTING = 20_000;
 
-    /** From the end of a disturbance to a healthy status, which takes commits. */
+    /** From the end of a disturbance to a healthy status, unless two commits take longer. */
     private static final long CALMING = 120_000;
 
     private final Tape tape;
     private final Plan plan;
     private final List<ReplayedProxy> runs;
     private final int brokersForWriting;
+    private final long calming;
 
     /**
      * Creates the allowance of a replay.
@@ -54,6 +55,7 @@ final class Allowance {
         this.plan = plan;
         this.runs = runs;
         brokersForWriting = MemoryFleet.brokersForWriting(tape.recording());
+        calming = Math.max(CALMING, 2 * tape.commitInterval() + RECONNECTING);
     }
 
     long summaryDelay() {
@@ -84,7 +86,11 @@ final class Allowance {
                 .filter(each -> each.until() + SETTLING > fault.began())
                 .mapToLong(each -> each.until() + (hasClients(each) ? again : SETTLING))
                 .reduce(fault.at() + fault.bound(), Math::max);
-        return deadline + summaryDelay();
+        // To a proxy that has missed a run of a job, its cycle looks longer. Other slow readers only show at a commit.
+        long missed = firstCycle() > 0 && disturbances(shown).findAny().isPresent()
+                ? Math.max(firstCycle(), tape.commitInterval())
+                : 0;
+        return deadline + missed + summaryDelay();
     }
 
     /**
@@ -139,19 +145,28 @@ final class Allowance {
     /** Returns whether a proxy may not know yet that all is well: after a disturbance, or while a fleet gets to know each other. */
     boolean isCalming(Shown shown) {
         return (plan.isFleet() && shown.at() < SETTLING)
-                || disturbances(shown).anyMatch(each -> shown.at() < each.until() + CALMING);
+                || disturbances(shown).anyMatch(each -> shown.at() < each.until() + calming);
     }
 
     /**
      * Returns whether a healthy application cannot be told from a faulty one yet. A proxy that restarts in the middle of a
-     * cycle has to see the next one.
+     * cycle has to see the next one. After a pause, the alarm of the first cycle returns, and so ends later.
      */
     boolean isLearning(Shown shown) {
-        return tape.recording().marks(Mark.FirstCycle.class).stream()
-                .anyMatch(cycle -> shown.at() < cycle.until() + summaryDelay()
+        long cycle = firstCycle();
+        return cycle > 0
+                && (shown.at() < cycle + summaryDelay()
                         || disturbances(shown)
-                                .filter(each -> each.type() != Disturbance.Type.PAUSE)
-                                .anyMatch(each -> shown.at() < each.until() + 2 * (cycle.until() - cycle.at())));
+                                .anyMatch(each -> each.type() == Disturbance.Type.PAUSE
+                                        ? each.at() < cycle && shown.at() < cycle + CALMING
+                                        : shown.at() < each.until() + 2 * cycle));
+    }
+
+    private long firstCycle() {
+        return tape.recording().marks(Mark.FirstCycle.class).stream()
+                .mapToLong(Mark.FirstCycle::until)
+                .max()
+                .orElse(0);
     }
 
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */

@@ -41,6 +41,9 @@ class SeededReplaysTest {
             entry("static-member-killed", Set.of(NOT_NAMED, WRONG_WORDS, NOT_EXPORTED_ONCE)),
             // An episode is over before a proxy that was paused reports problems again.
             entry("timeout-episodes", Set.of(NOT_NAMED)),
+            // Without the right to query, all proxies export as unknown a paused partition whose last fetch was
+            // forgotten.
+            entry("delay-10min", Set.of(NOT_EXPORTED_ONCE)),
             // The last summary of the job arrives a few seconds after the recording expects its stop.
             entry("batch-job", Set.of(WRONG_FIGURE)));
 

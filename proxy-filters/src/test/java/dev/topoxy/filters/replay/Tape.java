@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,18 @@ final class Tape {
 
     List<RoundTrip> tripsOn(int connection) {
         return tripsOfConnection.getOrDefault(connection, List.of());
+    }
+
+    /** Returns the median time between the commits of the application, or 0. */
+    long commitInterval() {
+        List<Long> times = List.copyOf(responseTimes.getOrDefault(ApiKeys.OFFSET_COMMIT, new TreeSet<>()));
+        long[] gaps = IntStream.range(1, times.size())
+                .mapToLong(i -> times.get(i) - times.get(i - 1))
+                // Its consumers commit at about the same time.
+                .filter(gap -> gap > 1_500)
+                .sorted()
+                .toArray();
+        return gaps.length == 0 ? 0 : gaps[gaps.length / 2];
     }
 
     /** Returns the time of the last response of some APIs up to a time, or 0. */
