@@ -149,7 +149,7 @@ groups:
           topoxy:open
           and on (cluster, group, kind) ALERTS{alertname=~"TopoxyApplicationDelayed|TopoxyApplicationProblem", alertstate="firing"}
           and on (cluster, group) max_over_time(topoxy:known[30m])
-          unless on (cluster, group) topoxy_application_status{status="healthy"}
+          unless on (cluster, group) (topoxy_application_status{status="healthy"} or topoxy_application_lag_normal)
           unless (topoxy:open >= on (cluster, group) group_left topoxy:known)
       # Problems that are found or held, with the value of topoxy:known when they were found. A restarted proxy may only
       # see the effect of a held one.
@@ -225,7 +225,8 @@ groups:
           (max by (cluster, group) (topoxy_application_lag_seconds)
             or max by (cluster, group) (last_over_time(topoxy_application_lag_seconds[30m]))
             and on (cluster, group) ALERTS{alertname="TopoxyApplicationBehind", alertstate="firing"}) > 1800
-          unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
+          unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy_application_lag_normal
+            or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
         for: 15m
         labels: {severity: warning}
         annotations:

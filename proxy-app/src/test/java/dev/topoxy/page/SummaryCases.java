@@ -89,6 +89,29 @@ abstract class SummaryCases extends PageCases {
     }
 
     @Test
+    void an_alarm_offers_the_lines_that_declare_it_normal_and_an_ignored_one_stays_visible() {
+        open("");
+        String properties = """
+            {cluster: 'prod-eu', app: {application: 'shop', status: 'healthy', time: '2026-01-01T00:10:00Z',
+              problems: [%s].map(title => ({kind: 'stopped', severity: 'critical', title, text: 'Why.',
+                since: '2026-01-01T00:09:00Z', ifIntended: 'normal: <b>'})),
+              ignoredProblems: [{kind: 'throttled', title: 'Throttled', since: '2026-01-01T00:09:00Z'}]}}
+            """;
+
+        assertThat(rendered("components/diagnosis.js", "Diagnosis", properties.formatted("'Stopped'")))
+                .containsSubsequence(
+                        "Stopped", "Is this intended?", "normal: <b>", "Copy lines", "Ignored", "Throttled");
+        assertThat(rendered("components/diagnosis.js", "Diagnosis", properties.formatted("")))
+                .containsSubsequence("Healthy", "Ignored", "Throttled", "declares this normal");
+        assertThat(rendered(
+                        "components/risks.js",
+                        "Risks",
+                        "{app: {ignoredRisks: [{kind: 'a', title: 'One copy', text: 'Why.'}]}}"))
+                .containsSubsequence("Ignored by the configuration: 1 risk", "One copy");
+        assertQuiet();
+    }
+
+    @Test
     void an_unknown_lag_has_its_time_and_an_estimate_has_its_mark() {
         open("");
         String properties = """

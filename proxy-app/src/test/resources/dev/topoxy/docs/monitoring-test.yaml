@@ -163,6 +163,20 @@ tests:
       - {eval_time: 39m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
       - {eval_time: 41m, expr: 'count by (kind) (ALERTS{alertstate="firing"})'}
 
+  - name: a stop that is declared normal ends its alert, and its long wait raises none
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="stopped",severity="critical",role="leading"}', values: 1x4 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="critical"}', values: 1x4 stale}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="unknown"}', values: _x5 1x30}
+      - {series: 'topoxy_application_lag_normal{instance="a",cluster="c",group="orders"}', values: _x5 1x30}
+      - {series: 'topoxy_application_lag_seconds{instance="a",cluster="c",group="orders",topic="in"}', values: 3600x35}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 1000x35}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'count by (kind) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{kind="stopped"}', value: 1}]}
+      - {eval_time: 7m, expr: ALERTS}
+      - {eval_time: 35m, expr: ALERTS}
+
   - name: a replaced thread raises no alert, even if the status is unknown afterwards
     interval: 1m
     input_series:

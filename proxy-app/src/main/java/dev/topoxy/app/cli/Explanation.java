@@ -117,6 +117,11 @@ final class Explanation {
         for (RiskEntry risk : details.summary().risks()) {
             lines.add("");
             lines.risk("", risk);
+            ifIntended(risk.ifIntended());
+        }
+        for (RiskEntry risk : details.summary().ignoredRisks()) {
+            lines.add("");
+            lines.add("Ignored risk: " + risk.title());
         }
         if (!details.notChecked().isEmpty()) {
             lines.add("");

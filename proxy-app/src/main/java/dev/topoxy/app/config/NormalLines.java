@@ -25,6 +25,8 @@ public final class NormalLines {
             Problem.Kind.NO_PROGRESS,
             Problem.Kind.FALLING_BEHIND,
             Problem.Kind.RECORDS_LOST,
+            Problem.Kind.RECORDS_REPEATED,
+            Problem.Kind.STREAM_TIME_AHEAD,
             Problem.Kind.STATE_LOST,
             Problem.Kind.RECORDS_DROPPED,
             Problem.Kind.UNEVEN_TASKS);

@@ -48,7 +48,7 @@ final class NormalSection {
 
     static final Section SECTION = new Section(
             NAME + "[]",
-            "What is normal for some applications.",
+            "What is [normal](alerts.md#say-what-is-normal) for some applications.",
             List.of(APPLICATIONS, CLUSTERS, MAX_DELAY, MAX_STOPPED, IGNORE),
             List.of());
 

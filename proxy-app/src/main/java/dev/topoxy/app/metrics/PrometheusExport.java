@@ -84,6 +84,10 @@ public final class PrometheusExport {
                 byTopic(offsets -> OptionalDouble.of((double) offsets.partitions().stream()
                         .filter(each -> each.lag().isEmpty())
                         .count()))),
+        LAG_NORMAL(
+                "lag_normal",
+                "1 while records wait for a reason that is normal for the application.",
+                (cluster, group) -> cluster.isLagNormal(group) ? Map.of("", 1.0) : Map.of()),
         INPUT_RATE(
                 "input_records_per_second",
                 "Average rate at which the application commits the records of a topic.",

@@ -84,6 +84,9 @@ function Ignored({app, now}) {
 }
 
 function withoutProblem({status, whyUnknown, stopped, lag}) {
+  if (status === 'healthy' && stopped) {
+    return ['Healthy', 'It is a job that pauses between its runs.'];
+  }
   if (status === 'healthy') {
     return ['Healthy', lag === 0 ? 'No records wait.' : 'Records are being processed.'];
   }

@@ -2,6 +2,7 @@ import {html} from '../lib/preact.js';
 import {listing, plural} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {Command} from './command.js';
+import {IfIntended} from './intended.js';
 import {Sentence} from './text.js';
 
 const TOPICS_SHOWN = 3;
@@ -19,6 +20,7 @@ function Risk({risk}) {
       <h3><${Sentence} text=${risk.title} /> ${risk.losesData && html`<span class="chip warning">May lose data</span>`}</h3>
       <p><${Sentence} text=${risk.text} /> <a class="link manual-link" href=${manual(risk.kind)}>About this risk</a></p>
       ${risk.command !== undefined && html`<${Command} text=${risk.command} />`}
+      <${IfIntended} lines=${risk.ifIntended} />
     </li>`;
 }
 
@@ -34,12 +36,17 @@ function Omitted({omitted: {kinds, topics, reason}}) {
 }
 
 /** Harm that has not begun, worst first, and the kinds of it that could not be checked. */
-export function Risks({app: {risks = [], notChecked = []}}) {
+export function Risks({app: {risks = [], ignoredRisks = [], notChecked = []}}) {
   const kinds = new Set(notChecked.flatMap(omitted => omitted.kinds));
-  return risks.length + notChecked.length > 0 && html`
+  return risks.length + ignoredRisks.length + notChecked.length > 0 && html`
     <section class="card risks" aria-label="Risks">
-      <h2>${risks.length === 0 ? 'No risk found' : plural(risks.length, 'risk')}</h2>
+      <h2>${risks.length + ignoredRisks.length === 0 ? 'No risk found' : plural(risks.length, 'risk')}</h2>
       ${risks.length > 0 && html`<ul>${risks.map(risk => html`<${Risk} key=${risk.kind + risk.topics} risk=${risk} />`)}</ul>`}
+      ${ignoredRisks.length > 0 && html`
+        <details>
+          <summary>Ignored by the configuration: ${plural(ignoredRisks.length, 'risk')}</summary>
+          <ul>${ignoredRisks.map(risk => html`<${Risk} key=${risk.kind + risk.topics} risk=${risk} />`)}</ul>
+        </details>`}
       ${notChecked.length > 0 && html`
         <details open=${notChecked.some(({cause}) => !EXPECTED.includes(cause))}>
           <summary>Not checked: ${plural(kinds.size, 'kind')} of risk</summary>

@@ -1,0 +1,116 @@
+package dev.topoxy.incident;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator pastes the lines of an alarm into the file of a running proxy. */
+@Tag("long")
+class NormalIT {
+
+    private static final String GROUP = "nightly-report";
+    private static final String TOPIC = "nightly-report-input";
+
+    private final KafkaCluster brokers = SharedBrokers.of(KafkaArtifacts.V4_3);
+    private final String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+    private final String admin = "127.0.0.1:" + FreePorts.one();
+    private final ProxyApi api = new ProxyApi(admin);
+
+    @Test
+    void the_lines_of_an_alarm_end_it_without_a_restart(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(directory.resolve("topoxy.yaml"), """
+            admin: {listen: "%s"}
+            clusters:
+              - {bootstrap.servers: "%s", listen: "%s"}
+            """.formatted(admin, brokers.bootstrap(), listen));
+        brokers.createTopics(1, TOPIC);
+        try (ProxyProcess proxy = ProxyProcess.withConfig(file, listen, directory.resolve("proxy.log"))) {
+            write();
+            runJob();
+            write();
+            JsonNode alarm = awaitDetails(
+                    details -> details.at("/problems/0/kind").asText().equals("stopped"));
+            assertThat(metrics()).contains("topoxy_application_problem_active{");
+
+            Files.writeString(file, alarm.at("/problems/0/ifIntended").asText(), APPEND);
+
+            JsonNode ignored = awaitDetails(details -> details.has("ignoredProblems"));
+            assertThat(ignored.path("status").asText()).isEqualTo("unknown");
+            assertThat(ignored.path("problems")).isEmpty();
+            assertThat(ignored.at("/ignoredProblems/0/since")).isEqualTo(alarm.at("/problems/0/since"));
+            assertThat(metrics()).contains("topoxy_application_lag_normal{").doesNotContain("topoxy_application_problem_");
+
+            Files.writeString(file, "    ignore: [stoped]\n", APPEND);
+
+            await().atMost(Scene.PATIENCE)
+                    .untilAsserted(() -> assertThat(proxy.jvm().log()).content().contains("did you mean stopped?"));
+            assertThat(api.details(GROUP).path("ignoredProblems")).hasSize(1);
+        }
+    }
+
+    private void write() throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", brokers.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < 10; i++) {
+                producer.send(new ProducerRecord<>(TOPIC, "order")).get();
+            }
+        }
+    }
+
+    private void runJob() {
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", listen, "group.id", GROUP, "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of(TOPIC));
+            await().atMost(Scene.PATIENCE)
+                    .pollInSameThread()
+                    .until(() -> !consumer.poll(Duration.ofSeconds(1)).isEmpty());
+            consumer.commitSync();
+        }
+    }
+
+    private JsonNode awaitDetails(Predicate<JsonNode> condition) {
+        return await().atMost(Scene.PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> api.details(GROUP), condition);
+    }
+
+    /** Returns the samples of this application. The proxy may also list stopped groups of other tests. */
+    private String metrics() throws IOException {
+        try (InputStream in =
+                URI.create("http://" + admin + "/metrics/applications").toURL().openStream()) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> line.contains(GROUP))
+                    .collect(Collectors.joining("\n"));
+        }
+    }
+}
