@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,6 +32,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Asks the brokers with Kafka's admin client. */
 public final class AdminQueries implements BrokerQueries {
+
+    /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */
+    private static final int SEARCHES_PER_REQUEST = 1_000;
 
     private final AdminConnection connection;
 
@@ -97,15 +101,21 @@ public final class AdminQueries implements BrokerQueries {
 
     @Override
     public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
-        return ask(times.keySet(), admin -> {
-            Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
-            times.forEach((partition, time) -> specs.put(partition, OffsetSpec.forTimestamp(time.toEpochMilli())));
-            var result = admin.listOffsets(specs);
-            return partition -> result.partitionResult(partition)
-                    .thenApply(info -> info.offset() < 0
-                            ? Optional.empty()
-                            : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
-        });
+        return inBatches(
+                times.keySet(),
+                SEARCHES_PER_REQUEST,
+                batch -> ask(batch, admin -> {
+                    Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+                    batch.forEach(partition -> specs.put(
+                            partition,
+                            OffsetSpec.forTimestamp(
+                                    times.getOrDefault(partition, Instant.EPOCH).toEpochMilli())));
+                    var result = admin.listOffsets(specs);
+                    return partition -> result.partitionResult(partition)
+                            .thenApply(info -> info.offset() < 0
+                                    ? Optional.empty()
+                                    : Optional.of(new Stamp(info.offset(), Instant.ofEpochMilli(info.timestamp()))));
+                }));
     }
 
     /** Consumers that assign their partitions themselves are never members, so their groups are empty while they run. */
@@ -199,6 +209,22 @@ public final class AdminQueries implements BrokerQueries {
                         .anyMatch(error ->
                                 error instanceof TimeoutException || error instanceof AuthenticationException)) {
             connection.check();
+        }
+        return new Answers<>(values, errors);
+    }
+
+    static <K, V> Answers<K, V> inBatches(Set<K> keys, int size, Function<List<K>, Answers<K, V>> ask) {
+        List<K> all = List.copyOf(keys);
+        Map<K, V> values = new HashMap<>();
+        Map<K, Throwable> errors = new HashMap<>();
+        for (int from = 0; from < all.size(); from += size) {
+            Answers<K, V> batch = ask.apply(all.subList(from, Math.min(all.size(), from + size)));
+            if (batch.equals(Answers.none())) {
+                // The brokers cannot be asked any more. A part of the answers would pass for all.
+                return batch;
+            }
+            values.putAll(batch.values());
+            errors.putAll(batch.errors());
         }
         return new Answers<>(values, errors);
     }

@@ -31,9 +31,6 @@ final class AdminTopicQueries implements TopicQueries {
     /** Keeps responses small. That for the settings of one topic takes about 10 kB when it is decoded. */
     private static final int NAMES_PER_REQUEST = 100;
 
-    /** A broker searches its logs for a time one partition after another, and must answer within the time limit. */
-    private static final int SEARCHES_PER_REQUEST = 1_000;
-
     private static final String OFFSETS_RETENTION = "offsets.retention.minutes";
 
     private final AdminQueries queries;
@@ -44,7 +41,7 @@ final class AdminTopicQueries implements TopicQueries {
 
     @Override
     public Answers<String, LogSettings> settings(Set<String> topics) {
-        return inBatches(
+        return AdminQueries.inBatches(
                 topics,
                 NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
@@ -83,7 +80,7 @@ final class AdminTopicQueries implements TopicQueries {
 
     @Override
     public Answers<String, Integer> replicas(Set<String> topics) {
-        return inBatches(
+        return AdminQueries.inBatches(
                 topics,
                 NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
@@ -98,7 +95,7 @@ final class AdminTopicQueries implements TopicQueries {
 
     @Override
     public Answers<String, RequestedTopics> requestedTopics(Set<String> groups) {
-        return inBatches(
+        return AdminQueries.inBatches(
                 groups,
                 NAMES_PER_REQUEST,
                 batch -> queries.ask(batch, admin -> {
@@ -164,21 +161,5 @@ final class AdminTopicQueries implements TopicQueries {
 
     private <V> Answers<String, V> aboutCluster(Function<Admin, KafkaFuture<V>> send) {
         return queries.ask(Set.of(CLUSTER), admin -> any -> send.apply(admin));
-    }
-
-    private static <K, V> Answers<K, V> inBatches(Set<K> keys, int size, Function<List<K>, Answers<K, V>> ask) {
-        List<K> all = List.copyOf(keys);
-        Map<K, V> values = new HashMap<>();
-        Map<K, Throwable> errors = new HashMap<>();
-        for (int from = 0; from < all.size(); from += size) {
-            Answers<K, V> batch = ask.apply(all.subList(from, Math.min(all.size(), from + size)));
-            if (batch.equals(Answers.none())) {
-                // The brokers cannot be asked any more. A part of the answers would pass for all.
-                return batch;
-            }
-            values.putAll(batch.values());
-            errors.putAll(batch.errors());
-        }
-        return new Answers<>(values, errors);
     }
 }
