@@ -54,11 +54,12 @@ public final class Webhooks implements AutoCloseable {
         settings = next;
         List<HttpEndpoint> endpoints =
                 next.routes().stream().map(Route::endpoint).toList();
-        for (HttpEndpoint running : List.copyOf(receivers.keySet())) {
-            if (!endpoints.contains(running)) {
-                receivers.remove(running).webhook.close();
+        receivers.forEach((endpoint, receiver) -> {
+            if (!endpoints.contains(endpoint)) {
+                receiver.webhook.close();
             }
-        }
+        });
+        receivers.keySet().retainAll(endpoints);
         endpoints.forEach(endpoint -> receivers.computeIfAbsent(endpoint, this::newReceiver));
         if (receivers.isEmpty()) {
             updates.ifPresent(TaskQueue::close);

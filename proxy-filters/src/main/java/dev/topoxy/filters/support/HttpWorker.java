@@ -189,7 +189,7 @@ public final class HttpWorker<T> implements AutoCloseable {
                     target.clusterName,
                     target.content,
                     target.endpoint,
-                    e.getMessage(),
+                    String.valueOf(e.getMessage()),
                     HttpPoster.advice(e));
             return HttpReply.NONE;
         }
