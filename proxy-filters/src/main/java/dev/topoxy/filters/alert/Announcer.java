@@ -46,8 +46,9 @@ public final class Announcer {
      *
      * @param problems the leading one first, without ignored ones
      * @param ignored the kinds of the problems that the configuration ignores
+     * @param inherited tests whether an earlier process has sent a problem to this receiver
      */
-    public record Verdict(List<Problem> problems, Set<Kind> ignored, boolean healthy) {}
+    public record Verdict(List<Problem> problems, Set<Kind> ignored, Predicate<Problem> inherited, boolean healthy) {}
 
     /**
      * What the receiver knows.
@@ -81,10 +82,13 @@ public final class Announcer {
     private final BoundedMap<String, State> states;
     private final ModelClock clock;
     private final Instant start;
+    private final long startNanos;
+    private boolean isEnding;
 
     public Announcer(HeapShare share, ModelClock clock) {
         this.clock = clock;
         states = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
+        startNanos = clock.nanoTime();
         // The times of problems are rounded down as well.
         start = clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
@@ -107,6 +111,11 @@ public final class Announcer {
         topics.values().forEach(changes -> announce(changes, send));
     }
 
+    /** Makes the next update send all problems at once. The next process would take them for sent. */
+    void endSoon() {
+        isEnding = true;
+    }
+
     private Optional<Change> compare(String name, Verdict verdict) {
         Optional<Incident> incident = incidentOf(name, verdict.problems());
         State state =
@@ -122,6 +131,11 @@ public final class Announcer {
                         .map(Waiting::nanos)
                         .orElseGet(clock::nanoTime),
                 incident.orElseGet(() -> told.orElseThrow().incident)));
+        if (event.equals(Optional.of(Event.ONGOING))
+                && !isNews(incident.orElseThrow().problem(), verdict)) {
+            states.tryPut(name, new State(Optional.of(new Told(incident.orElseThrow(), startNanos)), Optional.empty()));
+            return Optional.empty();
+        }
         State next = new State(told, waiting);
         if (next.equals(State.NONE)) {
             states.remove(name);
@@ -171,15 +185,17 @@ public final class Announcer {
                 return;
             }
         }
-        if (changes.stream().noneMatch(change -> patienceFor(change, changes).isOverAfter(change.lasted))) {
+        boolean isLastChance = isEnding && first.event != Event.ENDED;
+        if (!isLastChance
+                && changes.stream()
+                        .noneMatch(change -> patienceFor(change, changes).isOverAfter(change.lasted))) {
             return;
         }
-        List<Incident> news = changes.stream()
-                .filter(this::isNews)
+        List<Incident> incidents = changes.stream()
                 .map(Change::incident)
                 .sorted(Comparator.comparing(Incident::severity))
                 .toList();
-        if (news.isEmpty() || send.test(new Announcement(first.event, clock.instant(), news))) {
+        if (send.test(new Announcement(first.event, clock.instant(), incidents))) {
             long now = clock.nanoTime();
             changes.forEach(change -> remember(change, now));
         }
@@ -215,11 +231,9 @@ public final class Announcer {
     }
 
     /** The previous process may have ended before it could announce a problem. But many groups have been abandoned. */
-    private boolean isNews(Change change) {
-        Problem problem = change.incident.problem();
-        return change.event != Event.ONGOING
-                || problem.kind() != Kind.STOPPED
-                || !Patience.BEFORE_START.hasPassed(problem.since(), start);
+    private boolean isNews(Problem old, Verdict verdict) {
+        boolean isAbandoned = old.kind() == Kind.STOPPED && Patience.BEFORE_START.hasPassed(old.since(), start);
+        return !isAbandoned && !verdict.inherited.test(old);
     }
 
     private void remember(Change change, long nanos) {

@@ -24,7 +24,12 @@ public final class Webhooks implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private record Receiver(Announcer announcer, Webhook webhook) {}
+    /**
+     * A webhook and what it knows.
+     *
+     * @param isOriginal whether it was configured at the start, so that the previous process probably had it too
+     */
+    private record Receiver(Announcer announcer, Webhook webhook, boolean isOriginal) {}
 
     private final String cluster;
     private final Supplier<Optional<Applications>> applications;
@@ -33,6 +38,8 @@ public final class Webhooks implements AutoCloseable {
     private final Map<HttpEndpoint, Receiver> receivers = new HashMap<>();
     private final Map<Delivery, Long> deliveries = new ConcurrentHashMap<>();
     private AlertSettings settings = new AlertSettings(Optional.empty(), List.of());
+
+    private boolean isConfigured;
 
     /** Empty while there are no receivers. */
     private Optional<TaskQueue> updates = Optional.empty();
@@ -61,6 +68,7 @@ public final class Webhooks implements AutoCloseable {
         });
         receivers.keySet().retainAll(endpoints);
         endpoints.forEach(endpoint -> receivers.computeIfAbsent(endpoint, this::newReceiver));
+        isConfigured = true;
         if (receivers.isEmpty()) {
             updates.ifPresent(TaskQueue::close);
             updates = Optional.empty();
@@ -78,7 +86,8 @@ public final class Webhooks implements AutoCloseable {
                         endpoint,
                         HttpWorker.RETRY_BACKOFF,
                         share.part(HeapPart.WEBHOOK_QUEUE),
-                        delivery -> deliveries.merge(delivery, 1L, Long::sum)));
+                        delivery -> deliveries.merge(delivery, 1L, Long::sum)),
+                !isConfigured);
     }
 
     private synchronized void update() {
@@ -96,13 +105,14 @@ public final class Webhooks implements AutoCloseable {
         Receiver receiver = Objects.requireNonNull(receivers.get(route.endpoint()));
         MessageWriter writer = new MessageWriter(cluster, settings.page());
         receiver.announcer.update(
-                suspects, name -> verdict(visible, name), each -> receiver.webhook.offer(writer.write(each)));
+                suspects, name -> verdict(visible, name, receiver), each -> receiver.webhook.offer(writer.write(each)));
     }
 
-    private static Announcer.Verdict verdict(Applications applications, String name) {
+    private static Announcer.Verdict verdict(Applications applications, String name, Receiver receiver) {
         return new Announcer.Verdict(
                 applications.problems(name),
                 applications.ignoredProblems(name).stream().map(Problem::kind).collect(Collectors.toSet()),
+                problem -> receiver.isOriginal && applications.wasReportedBefore(name, problem),
                 applications.status(name) == Applications.Status.HEALTHY);
     }
 
@@ -111,9 +121,11 @@ public final class Webhooks implements AutoCloseable {
         return deliveries.getOrDefault(delivery, 0L);
     }
 
-    /** Sends the queued messages, and no others. Blocks for a few seconds for each receiver that is unavailable. */
+    /** Sends what is queued or waits. Blocks for a few seconds for each receiver that is unavailable. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        receivers.values().forEach(receiver -> receiver.announcer.endSoon());
+        update();
         configure(new AlertSettings(Optional.empty(), List.of()));
     }
 }

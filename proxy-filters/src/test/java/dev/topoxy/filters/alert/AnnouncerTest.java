@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 class AnnouncerTest {
 
     private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
-    private static final Announcer.Verdict HEALTHY = new Announcer.Verdict(List.of(), Set.of(), true);
-    private static final Announcer.Verdict UNKNOWN = new Announcer.Verdict(List.of(), Set.of(), false);
+    private static final Announcer.Verdict HEALTHY = new Announcer.Verdict(List.of(), Set.of(), any -> false, true);
+    private static final Announcer.Verdict UNKNOWN = new Announcer.Verdict(List.of(), Set.of(), any -> false, false);
 
     private final VirtualTime time = new VirtualTime(START);
     private final Map<String, Announcer.Verdict> verdicts = new HashMap<>();
@@ -95,7 +95,7 @@ class AnnouncerTest {
         fail("orders", Kind.STOPPED);
         assertThat(after(17)).hasSize(1);
 
-        verdicts.put("orders", new Announcer.Verdict(List.of(), Set.of(Kind.STOPPED), true));
+        verdicts.put("orders", new Announcer.Verdict(List.of(), Set.of(Kind.STOPPED), any -> false, true));
         assertThat(after(600)).isEmpty();
         verdicts.put("orders", HEALTHY);
         assertThat(after(600)).isEmpty();
@@ -153,6 +153,27 @@ class AnnouncerTest {
     }
 
     @Test
+    void a_problem_that_the_previous_process_has_sent_is_not_repeated_but_ends() {
+        Problem old = Problem.of(Kind.ACCESS_DENIED, "", "", "", START.minusSeconds(60));
+        verdicts.put("orders", new Announcer.Verdict(List.of(old), Set.of(), old::equals, false));
+        assertThat(after(600)).isEmpty();
+
+        verdicts.put("orders", HEALTHY);
+        assertThat(after(600)).containsExactly("ENDED orders ACCESS_DENIED CRITICAL");
+    }
+
+    @Test
+    void a_process_that_ends_sends_new_problems_at_once_but_no_early_recovery() {
+        fail("a", Kind.FENCED);
+        after(7);
+        verdicts.put("a", HEALTHY);
+        fail("b", Kind.STOPPED);
+
+        announcer.endSoon();
+        assertThat(after(1)).containsExactly("STARTED b STOPPED CRITICAL");
+    }
+
+    @Test
     void a_message_without_room_in_the_queue_is_sent_later() {
         hasRoom = false;
         fail("orders", Kind.STOPPED);
@@ -181,7 +202,7 @@ class AnnouncerTest {
     }
 
     private void show(String name, Problem... problems) {
-        verdicts.put(name, new Announcer.Verdict(List.of(problems), Set.of(), false));
+        verdicts.put(name, new Announcer.Verdict(List.of(problems), Set.of(), any -> false, false));
     }
 
     /** Returns the messages of the next seconds. */
