@@ -68,6 +68,10 @@ public final class Announcer {
     private record State(Optional<Told> told, Optional<Waiting> waiting) {
 
         static final State NONE = new State(Optional.empty(), Optional.empty());
+
+        static State knowing(Incident incident, long nanos) {
+            return new State(Optional.of(new Told(incident, nanos)), Optional.empty());
+        }
     }
 
     /** A difference between an application and what the receiver knows. */
@@ -124,6 +128,11 @@ public final class Announcer {
         Optional<Event> event = incident.isPresent()
                 ? eventOf(incident.get(), verdict.problems(), told)
                 : told.filter(any -> verdict.healthy()).map(any -> Event.ENDED);
+        if (event.equals(Optional.of(Event.ONGOING))
+                && !isNews(incident.orElseThrow().problem(), verdict)) {
+            states.tryPut(name, State.knowing(incident.orElseThrow(), startNanos));
+            return Optional.empty();
+        }
         Optional<Waiting> waiting = event.map(next -> new Waiting(
                 next,
                 state.waiting
@@ -131,16 +140,10 @@ public final class Announcer {
                         .map(Waiting::nanos)
                         .orElseGet(clock::nanoTime),
                 incident.orElseGet(() -> told.orElseThrow().incident)));
-        if (event.equals(Optional.of(Event.ONGOING))
-                && !isNews(incident.orElseThrow().problem(), verdict)) {
-            states.tryPut(name, new State(Optional.of(new Told(incident.orElseThrow(), startNanos)), Optional.empty()));
-            return Optional.empty();
-        }
         State next = new State(told, waiting);
         if (next.equals(State.NONE)) {
             states.remove(name);
         } else if (!next.equals(state) && !states.tryPut(name, next)) {
-
             return Optional.empty();
         }
         return waiting.map(each -> new Change(each.event, each.incident, told, since(each.nanos)));
@@ -241,7 +244,7 @@ public final class Announcer {
         if (change.event == Event.ENDED) {
             states.remove(name);
         } else {
-            states.put(name, new State(Optional.of(new Told(change.incident, nanos)), Optional.empty()));
+            states.put(name, State.knowing(change.incident, nanos));
         }
     }
 
