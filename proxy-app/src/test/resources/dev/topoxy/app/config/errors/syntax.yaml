@@ -147,7 +147,7 @@
     - >-
       1:1: nonsense: is unknown: valid settings are mode, socket.request.max.bytes, connect.timeout.ms,
       handshake.timeout.ms, event.loop.threads, shutdown.delay.ms, shutdown.deadline.ms, admin, limits, tcp,
-      clusters
+      clusters, normal, webhook
     - >-
       3:13: clusters[0].listen: 'x' is not host:port: specify host:port, like broker1:9092
     - >-
