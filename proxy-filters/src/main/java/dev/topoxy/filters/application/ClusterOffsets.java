@@ -80,6 +80,11 @@ public final class ClusterOffsets {
         return ledgers;
     }
 
+    /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
+    public void doNotListGroups() {
+        recall.doNotListGroups();
+    }
+
     /** Keeps across a restart which groups have offsets, and since when their records wait. */
     public void keepIn(Checkpoints checkpoints) {
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);

@@ -40,6 +40,8 @@ final class GroupProgress {
 
     private PartitionPasts pasts = new PartitionPasts();
     private boolean hasHadMembers;
+    private boolean commits;
+    private boolean committedBeforeStart;
     private long stalledFrom = Uptime.NEVER;
     private long stalledTo = Uptime.NEVER;
     private long resetAt = Uptime.NEVER;
@@ -80,6 +82,7 @@ final class GroupProgress {
         copy.stalledTo = stalledTo;
         copy.resetAt = resetAt;
         copy.pasts = pasts.copy();
+        copy.committedBeforeStart = committedBeforeStart;
         return copy;
     }
 
@@ -90,6 +93,7 @@ final class GroupProgress {
     /** Adds what an earlier run of this proxy has learned. */
     synchronized void restore(SavedProgress saved, Uptime now) {
         addPast(saved.waiting());
+        committedBeforeStart = saved.commits();
         saved.normalDelays()
                 .forEach((topic, normal) -> restoredDelays.put(topic, UsualDelay.withNormal(normal, now.millis())));
         saved.job().ifPresent(job -> schedule = job.schedule(now));
@@ -107,6 +111,7 @@ final class GroupProgress {
         return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
                 ? Optional.of(new SavedProgress(
                         hasHadMembers,
+                        commits,
                         pasts.toSave(partitions, now).toList(),
                         normalDelays,
                         SavedProgress.Job.of(schedule, now)))
@@ -114,7 +119,11 @@ final class GroupProgress {
     }
 
     /** Adds the latest facts, and judges each partition. */
-    synchronized Result update(GroupSituation group, Mode mode, int maxPartitions) {
+    synchronized Result update(GroupSituation seen, Mode mode, int maxPartitions) {
+        Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
+        GroupSituation group =
+                committedBeforeStart && !Patience.INHERITED.isOverAfter(followedFor) ? seen.withCommits() : seen;
+        commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         PartitionSelection selection = new PartitionSelection(group, partitions);
         List<ReadPartition> selected =
@@ -140,7 +149,7 @@ final class GroupProgress {
                 group.observedUntil(),
                 // What had waited at the start of the first run is unknown.
                 time -> time <= createdAt || figures.stream().allMatch(each -> each.isProcessedUntil(time)));
-        Duration followedFor = Duration.ofMillis(group.now().millis() - createdAt);
+
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
                 sources -> new MissingOffsets(group, rhythm, sources).questions(figures, followedFor),
@@ -194,7 +203,6 @@ final class GroupProgress {
         if (delay.isPresent()
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
             noteDelay(partition.facts().topic(), delay.getAsLong(), progress.movedAt());
-            
         }
         pasts.applyTo(progress, partition.name(), group);
         return figures;

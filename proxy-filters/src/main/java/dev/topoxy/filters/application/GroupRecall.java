@@ -50,12 +50,17 @@ final class GroupRecall {
     private final BoundedMap<String, Restored> restored;
 
     private boolean hasLooked;
+    private volatile boolean listsGroups = true;
 
     GroupRecall(OffsetTracker tracker, Fleet fleet, Mode mode, HeapShare share, ModelClock clock) {
         this.tracker = tracker;
         this.fleet = fleet;
         this.mode = mode;
         restored = new BoundedMap<>(share, Patience.INHERITED.duration(), clock::nanoTime);
+    }
+
+    void doNotListGroups() {
+        listsGroups = false;
     }
 
     void restore(String group, SavedProgress saved, Instant savedAt) {
@@ -134,7 +139,7 @@ final class GroupRecall {
         }
         candidates.keySet().removeAll(known);
         tracker.stopped().add(candidates);
-        if (mode == Mode.GATEWAY && !checkpoints.hasStore()) {
+        if (listsGroups && mode == Mode.GATEWAY && !checkpoints.hasStore()) {
             tracker.stopped().addListed(start, known::contains);
         }
     }

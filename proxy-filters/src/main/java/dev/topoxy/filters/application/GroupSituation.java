@@ -34,12 +34,17 @@ final class GroupSituation {
      * @param facts the merged facts of all proxies
      */
     GroupSituation(Application application, GroupFacts facts, Uptime now) {
+        this(application, facts, now, false);
+    }
+
+    private GroupSituation(Application application, GroupFacts facts, Uptime now, boolean isKnownToCommit) {
         this.application = application;
         this.facts = facts;
         this.now = now;
         List<Member> members = application.membership().members();
         hasHadMembers = facts.hasHadMembers() || !application.membership().equals(Membership.NONE);
-        commits = facts.partitions().stream()
+        commits = isKnownToCommit
+                || facts.partitions().stream()
                         .anyMatch(each ->
                                 each.committed() >= 0 || each.committer().isPresent())
                 || members.stream().anyMatch(member -> member.tasks().isPresent())
@@ -50,6 +55,11 @@ final class GroupSituation {
                 .filter(restore -> restore.remaining() > 0)
                 .map(TopicUse.Restore::partition)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns this situation for a group that commits, although no fact shows that. */
+    GroupSituation withCommits() {
+        return commits ? this : new GroupSituation(application, facts, now, true);
     }
 
     Application application() {

@@ -13,8 +13,7 @@ import java.time.Instant;
  * @param seek the offset at which its consumer began to fetch
  */
 record Position(long processedTo, boolean isCommit, long emptyFrom, long emptyTo, long seek) {
-    /** A partition can end with a marker for each of its producers. Only a fetch tells them from records. */
-    static final int LIKELY_MARKERS = 2;
+    static final int LIKELY_MARKERS = PartitionFacts.LIKELY_MARKERS;
 
     static Position of(PartitionFacts facts, boolean groupCommits) {
         long committed = facts.committed();

@@ -12,10 +12,15 @@ import java.util.Optional;
  * The section of a checkpoint for a group that has used a proxy and has offsets. The names of the components are its format.
  *
  * @param hasHadMembers false for consumers that assign their partitions themselves
+ * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
  * @param normalDelays by topic. Without them, a backlog from before the start would be taken for a constant delay.
  */
 record SavedProgress(
-        boolean hasHadMembers, List<WaitingRecords> waiting, Map<String, Duration> normalDelays, Optional<Job> job) {
+        boolean hasHadMembers,
+        boolean commits,
+        List<WaitingRecords> waiting,
+        Map<String, Duration> normalDelays,
+        Optional<Job> job) {
 
     /** More would not fit into a checkpoint. The brokers are asked about the others. */
     private static final int MAX_PARTITIONS = 500;

@@ -62,6 +62,10 @@ public interface TrafficSource {
                 if (fleet.readsAllGroups() && fleet.membership(groupId).equals(Membership.NONE)) {
                     traffic.learnReaders(groupId, GroupErrors.of(errors.all(groupId)));
                 }
+                // A producer keeps its id when its proxy has gone.
+                traffic.learnProducers(
+                        groupId,
+                        GroupErrors.of(errors.all(groupId)).transactions().producers());
                 traffic.learn(
                         groupId,
                         GroupErrors.of(errors.current(groupId)),

@@ -99,6 +99,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
             own.keepIn(checkpoints);
         }
         TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+        ProducerCheckpoint.register(checkpoints, traffic, seen);
         topologies = new TopologyWatcher(
                 fleet,
                 group -> traffic.topicUse(group).orElse(TopicUse.NONE),
@@ -122,6 +123,9 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 new ClusterOffsets(offsets, fleet, seen, setup.mode(), share, clock),
                 share,
                 clock);
+        if (!setup.hasReaders() || setup.ownApplicationsOnly()) {
+            snapshots.offsets().doNotListGroups();
+        }
         Optional<RiskChecks> risks = setup.hasReaders()
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
                 : Optional.empty();

@@ -40,10 +40,9 @@ record InheritedProblems(
      */
     record Saved(Problem problem, Instant foundAt) {}
 
-    /** Takes over a section. Its commands are left out, because whoever can write to the store could have put them there. */
     static InheritedProblems of(Section section) {
         List<Saved> all = section.problems.stream()
-                .map(each -> new Saved(each.problem.withoutCommand(), each.foundAt))
+                .map(each -> new Saved(each.problem.withCheckedCommand(), each.foundAt))
                 .toList();
         return new InheritedProblems(all, all, Optional.empty(), Optional.empty());
     }

@@ -271,8 +271,9 @@ public record Problem(
         return toBuilder().command(form.with(values)).build();
     }
 
-    Problem withoutCommand() {
-        return toBuilder().command(Optional.empty()).build();
+    /** Returns this problem without a command that Topoxy would not have written. Anyone may have stored it. */
+    Problem withCheckedCommand() {
+        return toBuilder().command(command.flatMap(ShellCommand::rebuild)).build();
     }
 
     Problem startingAt(Instant start) {

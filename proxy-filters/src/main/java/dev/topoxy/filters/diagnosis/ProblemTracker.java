@@ -142,7 +142,9 @@ public final class ProblemTracker {
         if (before == null || before.open().isEmpty()) {
             return found;
         }
-        InheritedProblems after = before.after(application, found, evidentlyWorks(application));
+        // At first, the partitions of an instance that has not shown itself are missing.
+        boolean seesAll = !application.isPartial() || Patience.RESTART.isOverAfter(uptime());
+        InheritedProblems after = before.after(application, found, seesAll && evidentlyWorks(application));
         inherited.put(application.name(), after);
         return Stream.concat(found.stream(), after.openProblems().stream()).toList();
     }

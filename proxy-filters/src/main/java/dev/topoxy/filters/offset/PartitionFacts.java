@@ -41,6 +41,9 @@ public record PartitionFacts(
      */
     public static final Duration SAME_TIME = Duration.ofSeconds(5);
 
+    /** A partition can end with a marker for each of its producers. Only a fetch tells them from records. */
+    public static final int LIKELY_MARKERS = 2;
+
     public PartitionFacts {
         if (!Topic.isValid(topic) || partition < 0) {
             throw new IllegalArgumentException("Invalid partition");

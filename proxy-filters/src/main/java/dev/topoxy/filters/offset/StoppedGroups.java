@@ -155,7 +155,8 @@ public final class StoppedGroups {
                 id,
                 offsets.entrySet().stream()
                         .map(each -> new Place(each.getKey(), each.getValue().offset()))
-                        .filter(place -> place.offset() < ends.getOrDefault(place.partition(), -1L))
+                        .filter(place -> ends.getOrDefault(place.partition(), -1L) - place.offset()
+                                > PartitionFacts.LIKELY_MARKERS)
                         .toList()));
         return Arrivals.search(brokers, places, tracker.now().wall());
     }

@@ -209,6 +209,9 @@ final class ConnectionTraffic {
             application.committed(id, time());
         } else if (application != null && !ending.hasTimedOut()) {
             application.aborted(new Transactions.Abort(id, link.source().instance(), time(), 0, false));
+            if (!link.name().isStreams()) {
+                application.usesProducer(id);
+            }
         }
     }
 

@@ -157,6 +157,11 @@ public final class Traffic implements Feature {
         return time.getEpochSecond() / RENEWAL_SECONDS;
     }
 
+    /** Learns which transactional ids have committed offsets for an application at another proxy, or before a restart. */
+    public void learnProducers(String groupId, List<String> transactionalIds) {
+        transactionalIds.forEach(id -> transactions.learn(id, groupId));
+    }
+
     /**
      * Learns what other proxies have seen of an application. Behind a load balancer, the other connections of its processes
      * may come here.
@@ -164,9 +169,7 @@ public final class Traffic implements Feature {
      * @param balanced whether this proxy is one of several that share the connections of their clients
      */
     public void learn(String groupId, GroupErrors errors, TopicUse use, boolean balanced) {
-        if (balanced) {
-            errors.transactions().producers().forEach(id -> transactions.learn(id, groupId));
-        }
+
         Instant now = clock.instant();
         List<InstanceHeartbeats> members = errors.instances().stream()
                 .filter(instance -> instance.seen().isAfter(now.minus(RECENTLY)))

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.diagnosis.Problem;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.testkit.CheckpointHistory;
+import dev.topoxy.filters.testkit.LastingRecords;
 import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestModel;
 import dev.topoxy.filters.testkit.VirtualTime;
@@ -12,6 +17,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -25,6 +31,10 @@ class ClusterModelTest {
             TestModel.on(time.newRunner()).heap(share, HeapShare.unlimited()).start();
 
     private void join(String group) {
+        join(model, group);
+    }
+
+    private static void join(ClusterModel model, String group) {
         new ScriptedConnection(StubBroker.kafka43(), model)
                 .relay(
                         new JoinGroupRequestData()
@@ -85,6 +95,29 @@ class ClusterModelTest {
         assertThat(applications().problems("shop"))
                 .as("the members are still known")
                 .isNotEmpty();
+    }
+
+    @Test
+    void after_a_restart_a_sidecar_only_takes_the_applications_of_its_own_store_for_its_own() {
+        assertThat(problemsAfterRestart(LastingRecords.likeFiles(time))).isNotEmpty();
+        assertThat(problemsAfterRestart(LastingRecords.likeTopic(time))).isEmpty();
+    }
+
+    private List<Problem> problemsAfterRestart(LastingRecords records) {
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(records));
+        TestModel sidecar = TestModel.on(time.newRunner())
+                .mode(Mode.SIDECAR)
+                .ownApplicationsOnly()
+                .descriptions(store);
+        try (ClusterModel first = sidecar.start()) {
+            join(first, "shop");
+            time.advance(Duration.ofMinutes(5));
+            assertThat(first.applications().orElseThrow().problems("shop")).isNotEmpty();
+        }
+        ClusterModel second = sidecar.start();
+        time.advance(Duration.ofSeconds(10));
+        return second.applications().orElseThrow().problems("shop");
     }
 
     @Test

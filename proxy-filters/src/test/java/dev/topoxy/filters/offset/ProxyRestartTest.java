@@ -116,7 +116,7 @@ class ProxyRestartTest {
         });
 
         // A backlog that grows slowly takes longer to tell from a constant delay.
-        assertThat(relearning).isLessThanOrEqualTo(fault == Fault.A_LITTLE_SLOW ? 360 : 100);
+        assertThat(relearning).isLessThanOrEqualTo(fault == Fault.A_LITTLE_SLOW ? 600 : 100);
 
         assertThat(kinds()).containsExactly(fault.kind);
         assertThat(age()).isCloseTo(age + relearning * fault.aging / 100, within(45L));

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -133,9 +134,18 @@ final class Allowance {
                 && (!fault.lasts() || shown.at() < listedAt + LISTING + SUMMARY_DELAY);
     }
 
-    /** Returns how much later than two minutes after a recovery its alarms may end. A paused proxy learns of it late. */
+    /** Returns how much later than two minutes after a recovery its alarms may end. A paused proxy learns of it late.
+     * One that starts before they have ended inherits them, and must see the application work for as long again. */
     long endDelay(long recovery, Shown shown) {
+        long inherited = disturbances(shown)
+                .filter(each -> plan.store() != Plan.Store.MEMORY
+                        && each.type() != Disturbance.Type.PAUSE
+                        && each.proxy() == shown.proxy().number())
+                .filter(each -> each.at() < recovery + CALMING)
+                .mapToLong(each -> each.until() - recovery)
+                .reduce(0, Math::max);
         return summaryDelay()
+                + inherited
                 + disturbances(shown)
                         .filter(each -> each.type() == Disturbance.Type.PAUSE && each.until() > recovery)
                         .mapToLong(each -> each.until() - each.at())
@@ -226,6 +236,11 @@ final class Allowance {
                         .anyMatch(each -> each.type() == Disturbance.Type.PAUSE
                                 && hasClients(each)
                                 && shown.at() < each.until() + SUMMARY_DELAY);
+    }
+
+    /** Returns whether a proxy has started after the last fetch, which alone tells the markers of transactions from records. */
+    boolean hasMissedAllFetches(Shown shown) {
+        return shown.proxy().startedAt() > tape.lastResponse(Set.of(ApiKeys.FETCH), shown.at());
     }
 
     boolean lacksRights() {

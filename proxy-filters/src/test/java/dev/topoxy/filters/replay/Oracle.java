@@ -262,8 +262,12 @@ final class Oracle {
 
     void checkFigure(Mark.Figure figure, Shown shown) {
         OptionalDouble value = Shown.figure(shown.proxy(), recording.name(), figure.quantity());
+        long markers = figure.quantity() == Mark.Quantity.LAG && allowance.hasMissedAllFetches(shown)
+                ? MARKERS
+                        * recording.truthAt(shown.at()).commits().map(Map::size).orElse(0)
+                : 0;
         boolean isRight = value.isPresent()
-                ? figure.min() <= value.getAsDouble() && value.getAsDouble() <= figure.max()
+                ? figure.min() <= value.getAsDouble() && value.getAsDouble() <= figure.max() + markers
                 : allowance.lacksRights() || !mustAnswer(shown);
         if (!isRight && !allowance.isCalming(shown) && !allowance.isLearning(shown)) {
             report(

@@ -76,6 +76,10 @@ final class Replay {
         return List.copyOf(violations.values());
     }
 
+    Plan plan() {
+        return plan;
+    }
+
     Journal journal() {
         return journal;
     }
@@ -186,6 +190,7 @@ final class Replay {
     private void look() {
         List<Shown> all = shown();
         all.forEach(journal::add);
+
         all.forEach(oracle::check);
         all.forEach(restarts::check);
         exports.check(now(), all);

@@ -24,7 +24,9 @@ class RestartedReplaysTest {
             "open-transaction",
             "poison-consumer",
             "poison-restarts-a",
-            "slow-processor");
+            "rollbacks",
+            "slow-processor",
+            "static-member-killed");
 
     private static final long AFTER_NAMING = 12_000;
     private static final long DOWNTIME = 4_000;
@@ -35,7 +37,10 @@ class RestartedReplaysTest {
                 .filter(name -> Selection.isAll() ? RECORDINGS.contains(name) : Selection.includes(name))
                 .flatMap(name -> Stream.of(Store.values())
                         .map(store -> Selection.test(
-                                name + ", " + Plan.word(store), name, tape -> plan(tape, store), Replay::assertRight)));
+                                name + ", " + Plan.word(store),
+                                name,
+                                tape -> plan(tape, store),
+                                replay -> SeededReplaysTest.check(name, replay))));
     }
 
     private static Plan plan(Tape tape, Store store) {

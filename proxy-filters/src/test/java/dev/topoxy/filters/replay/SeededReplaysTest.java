@@ -3,7 +3,6 @@ package dev.topoxy.filters.replay;
 import static dev.topoxy.filters.replay.Violation.Type.NOT_EXPORTED_ONCE;
 import static dev.topoxy.filters.replay.Violation.Type.NOT_NAMED;
 import static dev.topoxy.filters.replay.Violation.Type.WRONG_FIGURE;
-import static dev.topoxy.filters.replay.Violation.Type.WRONG_HEALTHY;
 import static dev.topoxy.filters.replay.Violation.Type.WRONG_WORDS;
 import static java.util.Map.entry;
 
@@ -27,18 +26,14 @@ class SeededReplaysTest {
     /** Where a proxy can say less than the recording expects. A false alarm or a wrong cause is never such a gap. */
     private static final Map<String, Set<Violation.Type>> KNOWN_GAPS = Map.ofEntries(
             // Without the right to query, the problem does not name the producer.
-
             entry("open-transaction", Set.of(WRONG_WORDS)),
             // A new sidecar lists a failed login under the rejected clients, because it knows no member.
             entry("old-password", Set.of(NOT_NAMED)),
-            // A proxy that has just started does not learn what only its predecessor has seen.
-            entry("create-denied-b", Set.of(NOT_NAMED)),
-            entry("future-timestamp", Set.of(NOT_NAMED)),
-            entry("long-transaction-timeout", Set.of(NOT_NAMED)),
-            entry("poison-with-sidecar", Set.of(WRONG_WORDS)),
-            entry("reset-tool", Set.of(NOT_NAMED)),
-            entry("rollbacks", Set.of(NOT_NAMED, WRONG_HEALTHY)),
+            // A proxy that has just started does not learn of a member that was already silent. Without the right to
+            // query, no topic is named.
             entry("static-member-killed", Set.of(NOT_NAMED, WRONG_WORDS, NOT_EXPORTED_ONCE)),
+            // Without the right to query, a viewer that was paused does not name the topic.
+            entry("poison-with-sidecar", Set.of(WRONG_WORDS)),
             // An episode is over before a proxy that was paused reports problems again.
             entry("timeout-episodes", Set.of(NOT_NAMED)),
             // Without the right to query, all proxies export as unknown a paused partition whose last fetch was
@@ -46,6 +41,13 @@ class SeededReplaysTest {
             entry("delay-10min", Set.of(NOT_EXPORTED_ONCE)),
             // The last summary of the job arrives a few seconds after the recording expects its stop.
             entry("batch-job", Set.of(WRONG_FIGURE)));
+
+    /** What a proxy with the {@code memory} store cannot name after its restart. Its status is unknown then. */
+    private static final Set<String> NEED_A_STORE = Set.of(
+            // The group had no waiting records when the proxy started.
+            "reset-tool",
+            // Only a commit shows which application a transactional id belongs to.
+            "rollbacks");
 
     @TestFactory
     Stream<DynamicTest> no_layout_restart_or_pause_of_proxies_changes_the_verdict() {
@@ -71,6 +73,8 @@ class SeededReplaysTest {
         "ordinary-transactional, 817", // the commit after a timeout passes another gateway
         "poison-restarts-b, 171", // a new sidecar has not heard the others yet
         "poison-threads-a, 887", // the next thread joins through another gateway
+        "rollbacks, 1", // a new gateway may not ask whether the group commits
+        "rollbacks, 14", // a new sidecar has seen no commit of the producer
         "rollbacks, 182", // a gateway carries only the producer
         "static-member-crashes, 389" // all that waited during a pause has the same time
     })
@@ -80,7 +84,8 @@ class SeededReplaysTest {
         Replay.play(tape, Plan.random(tape, seed)).assertRight();
     }
 
-    private static void check(String recording, Replay replay) {
-        replay.assertRightExceptFor(KNOWN_GAPS.getOrDefault(recording, Set.of()));
+    static void check(String recording, Replay replay) {
+        boolean lacksStore = NEED_A_STORE.contains(recording) && replay.plan().store() == Plan.Store.MEMORY;
+        replay.assertRightExceptFor(lacksStore ? Set.of(NOT_NAMED) : KNOWN_GAPS.getOrDefault(recording, Set.of()));
     }
 }

@@ -51,6 +51,8 @@ class SeveralGatewaysTest {
             List<TrafficScene> others =
                     gateways.stream().filter(each -> !each.equals(gateway)).toList();
             gateway.traffic.learn("shop", GroupErrors.of(errors(others)), TopicUse.of(topics(others)), true);
+            gateway.traffic.learnProducers(
+                    "shop", GroupErrors.of(errors(others)).transactions().producers());
         }
     }
 
