@@ -203,7 +203,9 @@ final class Continuity {
         } else if (reading.rejected() < 0 && foundNoCommit(before, reading.at())) {
             return Optional.of(Cause.COMMIT_LOST);
         }
-        return Optional.of(Cause.RESET).filter(any -> reading.offset() < before.offset());
+        // After a pause of the proxy, a beginning may have the same time as the commits that followed it.
+        return Optional.of(Cause.RESET)
+                .filter(any -> reading.offset() < before.offset() && isClearlyBefore(before.at(), reading.at()));
     }
 
     /** Returns whether a member was told that there is no committed offset, after there had been one. */

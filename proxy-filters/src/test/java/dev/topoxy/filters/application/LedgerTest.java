@@ -201,6 +201,15 @@ class LedgerTest {
     }
 
     @Test
+    void a_beginning_with_the_time_of_a_later_commit_is_no_reset() {
+        commit(1_200, 1_200);
+        now = now.minusSeconds(10);
+        begin(INPUT, 1_000, -1, false);
+
+        assertThat(ledger.breaks()).isEmpty();
+    }
+
+    @Test
     void the_old_id_in_the_last_summary_of_another_proxy_is_no_new_topic() {
         TopicUse.Size old = topics.get(CHANGELOG);
         commit(0, 1_000);
