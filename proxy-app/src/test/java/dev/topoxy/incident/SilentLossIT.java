@@ -39,6 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.state.Stores;
 import org.awaitility.Awaitility;
@@ -90,6 +91,7 @@ class SilentLossIT {
                 play("changelog-trimmed", CLASSIC, this::changelogIsNotCompacted),
                 play("reset", CLASSIC, this::applicationIsReset),
                 play("crash", CLASSIC, this::applicationCrashes),
+                play("grace", STREAMS, this::finalResultsWaitForTheGracePeriod),
                 play("future", CLASSIC, this::recordComesFromTheFuture))
                 .toList()
                 .stream();
@@ -239,7 +241,7 @@ class SilentLossIT {
         await().until(() -> scene.committed() == 13);
 
         assertThat(results).hasValue(21);
-        scene.watch.expect("stream_time_ahead", "task 0_0", "offsets 10 to 1", "partition 0 of in.future");
+        scene.watch.expect("stream_time_ahead", "task 0_0", " 10 ", "partition 0 of in.future");
         assertThat(play.details().at("/problems/0/command").asText())
                 .contains("--topic in.future --partition 0 --offset 10", "print.timestamp=true");
         assertThat(play.details().at("/streamTimes/0/streamTime").asText())
@@ -258,6 +260,26 @@ class SilentLossIT {
                         .orElseThrow()
                         .run(List.of(scene.name, "--admin", "http://" + play.api.address()), Map.of()))
                 .contains("Stream time: 1 ahead, 1 standing", "task 0_0 (ahead): ", "has not advanced");
+    }
+
+    private void finalResultsWaitForTheGracePeriod(Play play) throws Exception {
+        Scene scene = play.scene;
+        scene.feed(2);
+        scene.start(builder -> builder.<String, String>stream(scene.input)
+                .groupByKey()
+                .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(5), Duration.ofHours(24)))
+                .count(Materialized.as(
+                        Stores.inMemoryWindowStore("totals", Duration.ofHours(25), Duration.ofSeconds(5), false)))
+                .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))
+                .toStream((window, count) -> window.key())
+                .mapValues(count -> Long.toString(count))
+                .to(scene.output));
+
+        await().untilAsserted(() -> {
+            JsonNode details = play.details();
+            assertThat(details.path("whyNoResults").asText()).contains("writes state, but no output", "grace period");
+            assertThat(details.path("status").asText()).isEqualTo("healthy");
+        });
     }
 
     private Proxy withFileStore() throws IOException {

@@ -200,6 +200,9 @@ final class Continuity {
         } else if (reading.rejected() > reading.offset()) {
             // Without its id, this may also be a new topic, of which nothing is read twice.
             return Optional.of(Cause.TRUNCATED).filter(any -> !topicId.isEmpty());
+        } else if (facts.log().filter(log -> log.end() < before.offset()).isPresent()) {
+            // This is a new topic whose id no proxy has seen, as with old clients.
+            return Optional.empty();
         } else if (reading.rejected() < 0 && foundNoCommit(before, reading.at())) {
             return Optional.of(Cause.COMMIT_LOST);
         }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -93,9 +94,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 .time();
         Instant time = Instant.ofEpochMilli(Math.min(latest.millis(), MAX_MILLIS));
         Instant now = application.time();
-        // The time is only renewed by a commit.
-        Duration patience = Patience.STREAM_TIME.orLonger(
-                application.offsets().commitInterval().multipliedBy(2));
+        Duration patience = patience(application);
         State state;
         if (latest.jumpAhead(now).isPresent()) {
             state = State.AHEAD;
@@ -107,12 +106,26 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
         return new TaskTime(task, partitions.stream().map(Bookmark::name).toList(), time, latest.since(), state);
     }
 
+    /** Times and writes are only renewed by a commit. */
+    private static Duration patience(Application application) {
+        return Patience.STREAM_TIME.orLonger(
+                application.offsets().commitInterval().multipliedBy(2));
+    }
+
     /** Returns why the windows of a running application may emit nothing, as sentences for the user. */
     public static Optional<String> whyNoResults(Application application, List<TaskTime> tasks) {
         if (tasks.isEmpty() || !application.hasLiveMembers() || !hasStores(application)) {
             return Optional.empty();
         }
-        Instant now = application.time();
+        Optional<String> withheld = Optional.of(
+                        "The application writes state, but no output. A final result is only emitted"
+                                + " when stream time has passed the end of its window and the grace period, which may be 24 hours.")
+                .filter(any -> writesOnlyState(application));
+        return Stream.concat(whyWindowsStayOpen(tasks, application.time()).stream(), withheld.stream())
+                .reduce((first, second) -> first + " " + second);
+    }
+
+    private static Optional<String> whyWindowsStayOpen(List<TaskTime> tasks, Instant now) {
         List<TaskTime> standing = in(State.STANDING, tasks);
         List<TaskTime> trailing = in(State.TRAILING, tasks);
         if (!standing.isEmpty()) {
@@ -126,9 +139,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                     + " behind the clock. A window stays open until stream time has passed its end and its grace"
                     + " period.");
         }
-        return Optional.of("The application writes state, but no output. A final result is only emitted when stream"
-                        + " time has passed the end of its window and the grace period, which may be 24 hours.")
-                .filter(any -> writesOnlyState(application));
+        return Optional.empty();
     }
 
     private static List<TaskTime> in(State state, List<TaskTime> tasks) {
@@ -142,16 +153,19 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
 
     private static boolean hasStores(Application application) {
         return !application.metrics().stores().isEmpty()
+                || application
+                        .discovered()
+                        .filter(group -> !group.changelogs().isEmpty())
+                        .isPresent()
                 || application.topicUse().uses().stream()
                         .anyMatch(use -> InternalTopics.isChangelog(application.name(), use.topic()));
     }
 
     private static boolean writesOnlyState(Application application) {
-        Duration recently = Patience.STREAM_TIME.orLonger(
-                application.offsets().commitInterval().multipliedBy(2));
+
         Set<String> written = application
                 .topicUse()
-                .topics(TopicUse.Kind.WRITTEN, application.time().minus(recently));
+                .topics(TopicUse.Kind.WRITTEN, application.time().minus(patience(application)));
         return written.stream().allMatch(application::isInternal)
                 && written.stream().anyMatch(topic -> InternalTopics.isChangelog(application.name(), topic));
     }

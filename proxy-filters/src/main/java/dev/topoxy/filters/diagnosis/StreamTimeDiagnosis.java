@@ -33,6 +33,11 @@ final class StreamTimeDiagnosis {
                 .toList();
     }
 
+    private static String place(Jump jump) {
+        long last = jump.to() - 1;
+        return jump.from() == last ? "at offset " + last : "among the offsets " + jump.from() + " to " + last;
+    }
+
     private static Problem problem(Application application, Bookmark partition, TaskTime task, List<Bookmark> all) {
         Jump jump = partition.time().jump().orElseThrow();
         return Problem.of(
@@ -40,8 +45,7 @@ final class StreamTimeDiagnosis {
                         "",
                         "The stream time of task " + task.task() + " is "
                                 + HumanReadable.duration(jump.lead(application.time())) + " in the future",
-                        "A record with a future timestamp is among the offsets " + jump.from() + " to "
-                                + (jump.to() - 1)
+                        "A record with a future timestamp is " + place(jump)
                                 + " in partition " + partition.partition() + " of " + partition.topic()
                                 + LagDiagnosis.others(all)
                                 + ". Until the clock catches up, windows and joins drop other records as late, unless"

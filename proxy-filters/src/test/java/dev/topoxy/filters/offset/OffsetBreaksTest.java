@@ -84,6 +84,19 @@ class OffsetBreaksTest {
     }
 
     @Test
+    void a_new_topic_without_an_id_is_not_read_twice() {
+        running().stop();
+        world.log(0).recreate();
+        world.log(1).recreate();
+        world.committed.clear();
+        world.run(10);
+
+        world.start(0, 1);
+
+        runQuietly(120);
+    }
+
+    @Test
     void records_that_a_start_at_the_end_skips_are_counted() {
         stopUntilTheOffsetsExpire();
         world.resetsToLatest = true;
