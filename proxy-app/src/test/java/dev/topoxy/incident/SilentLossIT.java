@@ -36,8 +36,10 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.kstream.TimeWindows;
@@ -266,7 +268,7 @@ class SilentLossIT {
         Scene scene = play.scene;
         scene.feed(2);
         scene.start(builder -> builder.<String, String>stream(scene.input)
-                .groupByKey()
+                .groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                 .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(5), Duration.ofHours(24)))
                 .count(Materialized.as(
                         Stores.inMemoryWindowStore("totals", Duration.ofHours(25), Duration.ofSeconds(5), false)))
