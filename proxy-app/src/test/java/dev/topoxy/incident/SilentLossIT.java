@@ -29,7 +29,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -135,7 +134,7 @@ class SilentLossIT {
         sidecar.process().restart();
 
         play.scene.settings.put("auto.offset.reset", "latest");
-        play.scene.prepare(play.counting()).start();
+        play.scene.prepare(play::count).start();
         await().until(() -> {
             play.send(2);
             return play.seen.get() > 200;
@@ -200,7 +199,7 @@ class SilentLossIT {
         play.startAndProcess(100);
         play.scene.stop();
         play.scene.settings.put("commit.interval.ms", 600_000);
-        Instance doomed = play.scene.add(play.counting());
+        Instance doomed = play.scene.add(play::count);
         // Kafka Streams commits once at its start.
         await().until(() -> doomed.state() == KafkaStreams.State.RUNNING);
         play.send(300);
@@ -334,8 +333,8 @@ class SilentLossIT {
             api = proxy.api();
         }
 
-        Consumer<StreamsBuilder> counting() {
-            return builder -> builder.<String, String>stream(scene.input)
+        void count(StreamsBuilder builder) {
+            builder.<String, String>stream(scene.input)
                     .peek((key, value) -> seen.incrementAndGet())
                     .groupByKey()
                     .count(Materialized.as(Stores.inMemoryKeyValueStore("totals")))
@@ -352,7 +351,7 @@ class SilentLossIT {
 
         /** Returns when Topoxy shows that all these records are committed. */
         void startAndProcess(int records) {
-            scene.start(counting());
+            scene.start(this::count);
             send(records - 2);
             awaitCommitted();
             send(2);
