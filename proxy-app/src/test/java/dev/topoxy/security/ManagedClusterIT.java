@@ -61,6 +61,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes a new user's steps with a cluster that has TLS, logins, ACLs and a policy for topics. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ManagedClusterIT {
 
     private static final String POLICY = "dev.topoxy.testplugin.ManagedTopicPolicy";
