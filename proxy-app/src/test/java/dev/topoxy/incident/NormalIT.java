@@ -65,7 +65,9 @@ class NormalIT {
             assertThat(ignored.path("status").asText()).isEqualTo("unknown");
             assertThat(ignored.path("problems")).isEmpty();
             assertThat(ignored.at("/ignoredProblems/0/since")).isEqualTo(alarm.at("/problems/0/since"));
-            assertThat(metrics()).contains("topoxy_application_lag_normal{").doesNotContain("topoxy_application_problem_");
+            assertThat(metrics())
+                    .contains("topoxy_application_lag_normal{")
+                    .doesNotContain("topoxy_application_problem_");
 
             Files.writeString(file, "    ignore: [stoped]\n", APPEND);
 

@@ -142,7 +142,7 @@ class RisksIT {
             all.forEach(app -> app.awaitCommit(1));
 
             cluster.broker(FOLLOWER).suspend();
-awaitBrokers(2);
+            awaitBrokers(2);
             for (EndangeredApp app : all) {
                 app.send("second");
             }
@@ -150,7 +150,7 @@ awaitBrokers(2);
             all.forEach(EndangeredApp::close);
             cluster.broker(LEADER).kill9();
             awaitBrokers(1);
-cluster.broker(FOLLOWER).resume();
+            cluster.broker(FOLLOWER).resume();
 
             assertOutput(unclean, List.of("first"));
             TopicPartition weak = new TopicPartition(weakAcks.output, 0);
@@ -168,16 +168,17 @@ cluster.broker(FOLLOWER).resume();
 
     private static void start(EndangeredApp app, List<Integer> replicas, Map<String, String> config) throws Exception {
         app.create(new NewTopic(app.input, Map.of(0, List.of(CONTROLLER, LEADER))));
-app.create(new NewTopic(app.output, Map.of(0, replicas)).configs(config));
+        app.create(new NewTopic(app.output, Map.of(0, replicas)).configs(config));
         app.prepare(Losses.copy(app)).start();
         app.send("first");
     }
 
     private static void awaitBrokers(int running) {
- await("the controller to fence a broker").until(() -> around.admin().describeCluster().nodes().get().size() == running);
-}
+        await("the controller to fence a broker")
+                .until(() -> around.admin().describeCluster().nodes().get().size() == running);
+    }
 
-private static void assertOutput(EndangeredApp app, List<String> left) {
+    private static void assertOutput(EndangeredApp app, List<String> left) {
         await("the output of " + app.name)
                 .untilAsserted(() -> assertThat(app.read(app.output)).isEqualTo(left));
     }

@@ -114,11 +114,15 @@ public final class KafkaBroker {
     }
 
     /** Freezes the broker until {@link #resume}. The controller fences it, as it does one that is cut off. */
-public void suspend() { jvm.ifPresent(ChildJvm::suspend); }
+    public void suspend() {
+        jvm.ifPresent(ChildJvm::suspend);
+    }
 
-public void resume() { jvm.ifPresent(ChildJvm::resume); }
+    public void resume() {
+        jvm.ifPresent(ChildJvm::resume);
+    }
 
-public boolean isAlive() {
+    public boolean isAlive() {
         return jvm.map(ChildJvm::isAlive).orElse(false);
     }
 

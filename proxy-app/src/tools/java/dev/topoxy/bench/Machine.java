@@ -21,9 +21,11 @@ final class Machine {
                 "HAProxy: " + haproxy.orElse("not installed"));
     }
 
-    static String cores() { return "cores: " + Runtime.getRuntime().availableProcessors() + ", " + cpuModel(); }
+    static String cores() {
+        return "cores: " + Runtime.getRuntime().availableProcessors() + ", " + cpuModel();
+    }
 
-private static String cpuModel() {
+    private static String cpuModel() {
         try {
             return Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
                     .filter(line -> line.startsWith("model name"))

@@ -39,7 +39,7 @@ public record ApplicationSummary(
         List<Finding> problems,
         @JsonInclude(Include.NON_EMPTY) List<Finding> ignoredProblems,
         List<RiskEntry> risks,
-@JsonInclude(Include.NON_EMPTY) List<RiskEntry> ignoredRisks,
+        @JsonInclude(Include.NON_EMPTY) List<RiskEntry> ignoredRisks,
         @Nullable Double recordsInPerSecond,
         @Nullable Double recordsOutPerSecond,
         @Nullable Long lag,
@@ -162,8 +162,11 @@ public record ApplicationSummary(
                         cluster.problems(application.name()),
                         problem -> NormalLines.of(cluster.groups().cluster(), application, problem)),
                 Finding.all(cluster.ignoredProblems(application.name()), any -> Optional.empty()),
-cluster.risks(application).risks().stream().map(risk -> RiskEntry.of(risk, NormalLines.of(cluster.groups().cluster(), application, risk))).toList(),
-cluster.ignoredRisks(application).stream().map(RiskEntry::of).toList(),
+                cluster.risks(application).risks().stream()
+                        .map(risk -> RiskEntry.of(
+                                risk, NormalLines.of(cluster.groups().cluster(), application, risk)))
+                        .toList(),
+                cluster.ignoredRisks(application).stream().map(RiskEntry::of).toList(),
                 Numbers.rounded(application.recordsPerSecond(Direction.CONSUMED)),
                 Numbers.rounded(application.recordsPerSecond(Direction.PRODUCED)),
                 Numbers.boxed(application.lag()),

@@ -101,7 +101,8 @@ final class AuditText {
     }
 
     private static void add(Map<String, Omission> byReason, String reason, List<String> kinds, Entry application) {
-        Omission omission = byReason.computeIfAbsent(reason, first -> new Omission(new LinkedHashSet<>(), new TreeSet<>()));
+        Omission omission =
+                byReason.computeIfAbsent(reason, first -> new Omission(new LinkedHashSet<>(), new TreeSet<>()));
         omission.kinds.addAll(kinds);
         omission.applications.add(application.application());
     }

@@ -1,19 +1,14 @@
 package dev.topoxy.app.cli;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.filters.fleet.Mode;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
-import org.slf4j.LoggerFactory;
 
 /** Prints what will work with a cluster and what is missing. It takes the options that run the proxy. */
 final class DoctorCommand extends Command {
@@ -70,8 +65,9 @@ final class DoctorCommand extends Command {
         return screen.toString();
     }
 
-    private static List<Finding> examine(ClusterConfig cluster, Mode mode, Map<String, String> environment) throws CommandException {
- MutedLog log = new MutedLog(environment);
+    private static List<Finding> examine(ClusterConfig cluster, Mode mode, Map<String, String> environment)
+            throws CommandException {
+        MutedLog log = new MutedLog(environment);
         try {
             return new Doctor(cluster, mode).examine();
         } catch (InterruptedException e) {

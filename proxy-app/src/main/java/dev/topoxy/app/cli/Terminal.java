@@ -30,9 +30,9 @@ final class Terminal implements AutoCloseable {
     record Size(int width, int height) {}
 
     static final int STANDARD_OUTPUT = 1;
- static final int STANDARD_ERROR = 2;
+    static final int STANDARD_ERROR = 2;
 
-private static final File DEVICE = new File("/dev/tty");
+    private static final File DEVICE = new File("/dev/tty");
     private static final Size DEFAULT_SIZE = new Size(80, 24);
     private static final String ESCAPE = "\033";
 
@@ -61,12 +61,17 @@ private static final File DEVICE = new File("/dev/tty");
             return Optional.of(terminal);
         } catch (IOException e) {
             return Optional.empty();
-        } }
+        }
+    }
 
     /** Returns whether a file descriptor of this process is a terminal. */
     static boolean isTerminal(int descriptor) {
         try {
-            return new ProcessBuilder("test", "-t", Integer.toString(descriptor)).inheritIO().start().waitFor() == 0;
+            return new ProcessBuilder("test", "-t", Integer.toString(descriptor))
+                            .inheritIO()
+                            .start()
+                            .waitFor()
+                    == 0;
         } catch (IOException e) {
             return false;
         } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+
 /** Writes the lines of the configuration file that declare an alarm normal. */
 public final class NormalLines {
 

@@ -107,7 +107,9 @@ public record Application(
     /** Returns whether a member is alive, or a consumer that assigns its partitions itself still reads them. */
     public boolean hasLiveReaders() {
         return hasLiveMembers()
-                || offsets.lastFetchWithoutMember().filter(fetch -> !Patience.RESTART.hasPassed(fetch, observed.to())).isPresent();
+                || offsets.lastFetchWithoutMember()
+                        .filter(fetch -> !Patience.RESTART.hasPassed(fetch, observed.to()))
+                        .isPresent();
     }
 
     /** Returns the state of a listed member. The brokers do not show heartbeats, so a discovered one runs. */

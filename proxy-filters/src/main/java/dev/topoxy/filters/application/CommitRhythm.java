@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+
 /**
  * When a group is expected to commit.
  *

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+
 /**
  * Learns whether a group is a job, which works off its records, ends, and returns after a pause. Times are those of the
  * steady clock. Immutable.

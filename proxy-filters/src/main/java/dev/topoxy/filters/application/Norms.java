@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import dev.topoxy.filters.support.Wildcard;
 import java.util.Comparator;
 import java.util.List;
+
 /**
  * What an operator has declared normal for the applications of a cluster. Each duration comes from the most specific
  * pattern that sets it, and of equal patterns from the last one. Ignored kinds add up.

@@ -287,12 +287,18 @@ final class PartitionFigures {
     /** Returns whether the backlog has kept its size since it was first seen, and is not too old for that. */
     private boolean mayBeConstantDelay() {
         // The end at the last commit takes the sawtooth out of the growth.
-        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress() ? readableEnd() : (long) progress.ends().at(progress.advancedAt());
+        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
+                ? readableEnd()
+                : (long) progress.ends().at(progress.advancedAt());
         long arrived = Math.max(0, end - progress.firstEnd());
         long processed = Math.max(0, progress.offset() - progress.firstOffset());
-        double perSecond = Math.max(growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0), progressPerSecond().orElse(0));
+        double perSecond = Math.max(
+                growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0),
+                progressPerSecond().orElse(0));
         return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
-                && (perSecond == 0 || records() < perSecond * Patience.USUAL_DELAY.duration().toSeconds());
+                && (perSecond == 0
+                        || records()
+                                < perSecond * Patience.USUAL_DELAY.duration().toSeconds());
     }
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.application;
 
 import java.time.Duration;
+
 /**
  * Learns how long the records of a topic always wait, as those of a retry topic do. That is the shortest wait of the last
  * hours, so an application that has been prompt does not get used to a backlog. Times are in milliseconds. Immutable.

@@ -234,7 +234,9 @@ public final class Applications {
         GroupOffsets offsets = offsetsHere(name);
         Optional<Duration> maxDelay = snapshots.sources().norms().of(name).maxDelay();
         return offsets.usualPause().isPresent()
-                || offsets.age().flatMap(age -> maxDelay.filter(max -> age.compareTo(max) <= 0)).isPresent();
+                || offsets.age()
+                        .flatMap(age -> maxDelay.filter(max -> age.compareTo(max) <= 0))
+                        .isPresent();
     }
 
     /** Returns the risks of an application. They do not change its status. */

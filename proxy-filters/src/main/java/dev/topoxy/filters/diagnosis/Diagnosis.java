@@ -82,7 +82,8 @@ public final class Diagnosis {
     }
 
     private static boolean runs(Application application) {
-        return application.hasLiveMembers() || (application.membership().equals(Membership.NONE) && !isStopped(application));
+        return application.hasLiveMembers()
+                || (application.membership().equals(Membership.NONE) && !isStopped(application));
     }
 
     /** Returns whether a proxy was paused so recently that no new problem is reported. */

@@ -90,7 +90,8 @@ final class StopDiagnosis {
     /** Returns whether an application is a job that has finished its run, and is not late for the next one. */
     static boolean isInRegularPause(Application application) {
         StopDiagnosis diagnosis = new StopDiagnosis(application);
-        return !mayRun(application) && diagnosis.lastSignOfLife().filter(diagnosis::isRegularPause).isPresent();
+        return !mayRun(application)
+                && diagnosis.lastSignOfLife().filter(diagnosis::isRegularPause).isPresent();
     }
 
     private boolean isRegularPause(Instant since) {

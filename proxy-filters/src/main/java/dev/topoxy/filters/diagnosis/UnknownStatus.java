@@ -22,7 +22,6 @@ public final class UnknownStatus {
                 .whyIncomplete()
                 .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
                         .filter(any -> Diagnosis.followsPause(application)))
-                
                 .or(() -> noMember(application))
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)

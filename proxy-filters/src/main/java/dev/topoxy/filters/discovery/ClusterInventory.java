@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+
 /**
  * The Streams applications of a cluster at one time, for a command that looks once. Unlike {@link Discovery}, it looks at
  * every group, finds out whether the brokers may hide any, and holds the offsets of only a few at a time. All methods may

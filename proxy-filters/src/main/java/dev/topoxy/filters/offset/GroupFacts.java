@@ -109,7 +109,8 @@ public record GroupFacts(
                 hasHadMembers
                         ? partitions
                         : partitions.stream().map(PartitionFacts::withoutFetch).toList(),
-                List.of(), trails,
+                List.of(),
+                trails,
                 readsCommitted,
                 hasHadMembers,
                 members,

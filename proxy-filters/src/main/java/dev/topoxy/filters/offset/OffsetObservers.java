@@ -100,8 +100,8 @@ final class OffsetObservers {
     List<Observer> all() {
         return List.of(
                 // Shows whether clients log in before any group is known, and so before the first query.
-new Watch<>(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
-new Watch<>(ApiKeys.OFFSET_COMMIT, this::commit),
+                new Watch<>(ApiKeys.FIND_COORDINATOR, (request, response) -> {}),
+                new Watch<>(ApiKeys.OFFSET_COMMIT, this::commit),
                 new Watch<>(ApiKeys.TXN_OFFSET_COMMIT, this::commitInTransaction),
                 new Watch<>(ApiKeys.END_TXN, this::endTransaction),
                 new Watch<>(ApiKeys.OFFSET_FETCH, this::fetchOffsets),

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.risk;
 
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.Patience;
 import dev.topoxy.filters.diagnosis.BrokerUser;
 import dev.topoxy.filters.diagnosis.ShellCommand;
@@ -8,7 +9,6 @@ import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.Operation;
 import java.util.List;
 import java.util.Set;
-import dev.topoxy.filters.application.PartitionOffsets;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,8 +19,12 @@ final class ClientRules {
     private ClientRules() {}
 
     static void isolation(Inspection inspection) {
-        Set<String> inputs = inspection.application().offsets().partitions().stream().map(PartitionOffsets::topic).collect(Collectors.toSet());
-List<String> topics = inspection.clients().topicsReadUncommitted().stream().filter(inputs::contains).toList();
+        Set<String> inputs = inspection.application().offsets().partitions().stream()
+                .map(PartitionOffsets::topic)
+                .collect(Collectors.toSet());
+        List<String> topics = inspection.clients().topicsReadUncommitted().stream()
+                .filter(inputs::contains)
+                .toList();
         if (!topics.isEmpty()) {
             inspection.found(Risk.of(
                             Kind.READS_UNCOMMITTED,

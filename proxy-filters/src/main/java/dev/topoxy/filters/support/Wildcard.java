@@ -1,6 +1,7 @@
 package dev.topoxy.filters.support;
 
 import java.util.Comparator;
+
 /** Matches names against patterns in which {@code *} stands for any text. */
 public final class Wildcard {
 

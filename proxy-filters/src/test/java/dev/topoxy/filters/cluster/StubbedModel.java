@@ -146,11 +146,12 @@ public final class StubbedModel {
     public static final class Running {
 
         private final StubbedModel parts;
-private final Snapshots snapshots;
+        private final Snapshots snapshots;
         private final Diagnostician diagnostician;
         private final Applications applications;
 
-        private Running(StubbedModel parts) { this.parts = parts;
+        private Running(StubbedModel parts) {
+            this.parts = parts;
             snapshots = new Snapshots(
                     parts.sources(), parts.fleet, parts.traffic, parts.offsets, parts.groupsShare, parts.clock);
             var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));

@@ -103,7 +103,8 @@ class NormalRhythmsTest {
         unevenInput(delay + secondsBetweenBursts, secondsBetweenBursts);
         world.run(delay + 30);
 
-        world.run(30 * MINUTE, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.HEALTHY));
+        world.run(
+                30 * MINUTE, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.HEALTHY));
     }
 
     @Test
@@ -199,7 +200,7 @@ class NormalRhythmsTest {
             runQuietly(pause - 15);
         }
         assertThat(status()).isEqualTo(Status.HEALTHY);
-assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
+        assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
 
         expectLasting(Kind.STOPPED, pause / 4 + 80);
         assertThat(world.problems().get(0).text()).contains("It usually returns after");

@@ -60,8 +60,16 @@ class RiskChecksTest {
     }
 
     private static Membership members(Protocol protocol, List<String> standbys) {
-        Member member = Member.builder("member", "client", "10.0.0.1", NOW).tasks(Optional.of(Tasks.ofIds(List.of("0_0"), standbys))).build();
-        return new Membership(List.of(member), List.of(), OptionalInt.of(1), Optional.of(protocol), Optional.of(GroupKind.STREAMS), Optional.empty());
+        Member member = Member.builder("member", "client", "10.0.0.1", NOW)
+                .tasks(Optional.of(Tasks.ofIds(List.of("0_0"), standbys)))
+                .build();
+        return new Membership(
+                List.of(member),
+                List.of(),
+                OptionalInt.of(1),
+                Optional.of(protocol),
+                Optional.of(GroupKind.STREAMS),
+                Optional.empty());
     }
 
     private static Application.Builder classic(String name, String... changelogs) {
@@ -72,7 +80,9 @@ class RiskChecksTest {
     }
 
     private static Map<String, String> config(String text) {
-        return Arrays.stream(text.split(" +", -1)).map(each -> each.split("=", -1)).collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return Arrays.stream(text.split(" +", -1))
+                .map(each -> each.split("=", -1))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
 
     private void diagnose(Application application, int times) {
@@ -108,14 +118,19 @@ class RiskChecksTest {
         windows                                  | cleanup.policy=compact,delete                            |                         | true
         windows                                  | cleanup.policy=compact,delete retention.bytes=1000       | CHANGELOG_EXPIRES       | false
         """)
-    void a_changelog_of_an_unknown_kind_of_store_is_only_a_risk_if_it_fits_none(String store, String actual, @Nullable Kind expected, boolean uncertain) {
+    void a_changelog_of_an_unknown_kind_of_store_is_only_a_risk_if_it_fits_none(
+            String store, String actual, @Nullable Kind expected, boolean uncertain) {
         String topic = "shop-" + store + "-changelog";
         brokers.configs.put(topic, config(actual));
 
         RiskReport report = report(classic("shop", topic));
 
-        assertThat(report.risks()).extracting(Risk::kind).isEqualTo(Optional.ofNullable(expected).stream().toList());
-        assertThat(report.notChecked()).extracting(NotChecked::cause).isEqualTo(uncertain ? List.of(Cause.UNCERTAIN) : List.of());
+        assertThat(report.risks())
+                .extracting(Risk::kind)
+                .isEqualTo(Optional.ofNullable(expected).stream().toList());
+        assertThat(report.notChecked())
+                .extracting(NotChecked::cause)
+                .isEqualTo(uncertain ? List.of(Cause.UNCERTAIN) : List.of());
     }
 
     @ParameterizedTest
@@ -129,13 +144,16 @@ class RiskChecksTest {
         cleanup.policy=delete retention.ms=90000000         | cleanup.policy=delete retention.ms=90000000          |
         cleanup.policy=delete retention.ms=90000000         | cleanup.policy=delete retention.ms=1000              | CHANGELOG_EXPIRES
         """)
-    void a_changelog_is_compared_with_what_its_store_has_asked_for(String asked, String actual, @Nullable Kind expected) {
+    void a_changelog_is_compared_with_what_its_store_has_asked_for(
+            String asked, String actual, @Nullable Kind expected) {
         brokers.configs.put(COUNTS, config(actual));
         brokers.requested.put("shop", new RequestedTopics(Map.of(COUNTS, CleanupPolicy.of(config(asked))), Set.of()));
 
         RiskReport report = report(Application.builder("shop", NOW).membership(members(Protocol.STREAMS, List.of())));
 
-        assertThat(report.risks()).extracting(Risk::kind).isEqualTo(Optional.ofNullable(expected).stream().toList());
+        assertThat(report.risks())
+                .extracting(Risk::kind)
+                .isEqualTo(Optional.ofNullable(expected).stream().toList());
         assertThat(report.notChecked()).isEmpty();
     }
 
@@ -186,24 +204,30 @@ class RiskChecksTest {
                 .singleElement()
                 .satisfies(omitted -> {
                     assertThat(omitted.reason()).isEqualTo("No credentials.");
-                    assertThat(omitted.kinds()).contains(Kind.CHANGELOG_NOT_COMPACTED, Kind.SINGLE_REPLICA, Kind.SLOW_FAILOVER);
+                    assertThat(omitted.kinds())
+                            .contains(Kind.CHANGELOG_NOT_COMPACTED, Kind.SINGLE_REPLICA, Kind.SLOW_FAILOVER);
                 });
     }
 
     @Test
     void facts_that_do_not_fit_into_the_heap_are_not_checked() {
         checks = checks(Mode.GATEWAY, new HeapShare("groups", 100_000, "Groups may be missing"));
-        String[] changelogs = IntStream.range(0, 100).mapToObj(i -> "shop-" + i + "-changelog").toArray(String[]::new);
+        String[] changelogs = IntStream.range(0, 100)
+                .mapToObj(i -> "shop-" + i + "-changelog")
+                .toArray(String[]::new);
 
-        assertThat(report(classic("shop", changelogs)).notChecked()).extracting(NotChecked::cause).containsOnly(Cause.UNANSWERED);
+        assertThat(report(classic("shop", changelogs)).notChecked())
+                .extracting(NotChecked::cause)
+                .containsOnly(Cause.UNANSWERED);
     }
 
     /** The first unread record is this old, and ten days of records wait. */
     private Application.Builder behind(String name, Duration age, int partitions) {
         brokers.firstRecord = NOW.minus(age).minusSeconds(100);
-        return classic(name).offsets(Offsets.group(IntStream.range(0, partitions)
-                .mapToObj(i -> Offsets.partition("in-" + name, i, 100, 864_000, NOW.minusSeconds(60), NOW))
-                .toArray(PartitionOffsets[]::new)));
+        return classic(name)
+                .offsets(Offsets.group(IntStream.range(0, partitions)
+                        .mapToObj(i -> Offsets.partition("in-" + name, i, 100, 864_000, NOW.minusSeconds(60), NOW))
+                        .toArray(PartitionOffsets[]::new)));
     }
 
     @ParameterizedTest
@@ -241,17 +265,29 @@ class RiskChecksTest {
         brokers.configs.put(COUNTS, config("cleanup.policy=compact"));
         brokers.bytes.put(new TopicPartition(COUNTS, 0), 60_000_000_000L);
 
-        assertThat(report(classic("shop", COUNTS)).risks()).extracting(Risk::title).containsExactly("A failover would take about 20 min");
-        assertThat(kinds(classic("shop", COUNTS).membership(members(Protocol.CLASSIC, List.of("0_1"))))).isEmpty();
+        assertThat(report(classic("shop", COUNTS)).risks())
+                .extracting(Risk::title)
+                .containsExactly("A failover would take about 20 min");
+        assertThat(kinds(classic("shop", COUNTS).membership(members(Protocol.CLASSIC, List.of("0_1")))))
+                .isEmpty();
     }
 
     @Test
     void topics_that_may_belong_to_a_longer_id_are_never_called_unused() {
         String generated = "shop-KSTREAM-AGGREGATE-STATE-STORE-0000000003-repartition";
-        List.of(COUNTS, generated, "shop-old-changelog", "shop-eu-old-changelog", "shop-eu-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog", "shops-old-changelog", "shop-out")
+        List.of(
+                        COUNTS,
+                        generated,
+                        "shop-old-changelog",
+                        "shop-eu-old-changelog",
+                        "shop-eu-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog",
+                        "shops-old-changelog",
+                        "shop-out")
                 .forEach(topic -> brokers.configs.put(topic, config("cleanup.policy=compact")));
 
-        assertThat(report(classic("shop", COUNTS)).risks()).flatExtracting(Risk::topics).containsExactly(generated, "shop-old-changelog");
+        assertThat(report(classic("shop", COUNTS)).risks())
+                .flatExtracting(Risk::topics)
+                .containsExactly(generated, "shop-old-changelog");
     }
 
     @Test
@@ -259,8 +295,14 @@ class RiskChecksTest {
         brokers.configs.put("a.b-old-changelog", Map.of());
         assertThat(report(classic("a.b")).risks()).extracting(Risk::command).containsExactly(Optional.empty());
 
-        assertThat(ShellCommand.DELETE_TOPIC.with("orders")).isPresent().flatMap(ShellCommand::rebuild).isEmpty();
-        assertThat(ShellCommand.CONFIGURE_TOPIC.with("orders", "retention.ms=1")).isPresent().flatMap(ShellCommand::rebuild).isEmpty();
+        assertThat(ShellCommand.DELETE_TOPIC.with("orders"))
+                .isPresent()
+                .flatMap(ShellCommand::rebuild)
+                .isEmpty();
+        assertThat(ShellCommand.CONFIGURE_TOPIC.with("orders", "retention.ms=1"))
+                .isPresent()
+                .flatMap(ShellCommand::rebuild)
+                .isEmpty();
     }
 
     @Test
@@ -268,7 +310,10 @@ class RiskChecksTest {
         String name = "x'; rm -rf $HOME\n";
         Membership empty = members(Protocol.CLASSIC, List.of()).withoutMembers();
 
-        assertThat(report(behind(name, Duration.ZERO, 0).membership(empty).offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW)))).risks())
+        assertThat(report(behind(name, Duration.ZERO, 0)
+                                .membership(empty)
+                                .offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW))))
+                        .risks())
                 .singleElement()
                 .satisfies(risk -> {
                     assertThat(risk.title()).isEqualTo("The committed offsets expire within 7 days");
@@ -282,31 +327,48 @@ class RiskChecksTest {
 
         diagnose(classic("shop", COUNTS).build(), 120);
 
-        assertThat(brokers.asked).extracting(Batch::subject).containsOnly("brokers", "settings", "replicas").hasSizeLessThan(15);
+        assertThat(brokers.asked)
+                .extracting(Batch::subject)
+                .containsOnly("brokers", "settings", "replicas")
+                .hasSizeLessThan(15);
     }
 
     @Test
     void the_number_of_batches_does_not_grow_with_the_applications() {
         List<Application> all = IntStream.range(0, 500)
-                .mapToObj(i -> behind("app" + i, Duration.ofHours(1), 40).topology(classic("", "app" + i + "-counts-changelog").build().topology()).build())
+                .mapToObj(i -> behind("app" + i, Duration.ofHours(1), 40)
+                        .topology(classic("", "app" + i + "-counts-changelog")
+                                .build()
+                                .topology())
+                        .build())
                 .toList();
 
-        assertThat(RiskChecks.checkOnce(brokers, all, clock).values()).hasSize(500).allMatch(report -> report.losesData() && report.notChecked().isEmpty());
-        assertThat(brokers.asked).containsExactlyInAnyOrder(
-                new Batch("brokers", 1), new Batch("settings", 1_000), new Batch("replicas", 500), new Batch("ages", 20_000), new Batch("names", 1), new Batch("sizes", 1));
+        assertThat(RiskChecks.checkOnce(brokers, all, clock).values())
+                .hasSize(500)
+                .allMatch(report -> report.losesData() && report.notChecked().isEmpty());
+        assertThat(brokers.asked)
+                .containsExactlyInAnyOrder(
+                        new Batch("brokers", 1),
+                        new Batch("settings", 1_000),
+                        new Batch("replicas", 500),
+                        new Batch("ages", 20_000),
+                        new Batch("names", 1),
+                        new Batch("sizes", 1));
     }
 
     @Test
     void the_latest_setting_of_a_client_counts_whichever_proxy_has_seen_it() {
-        ClientSettings before = ClientSettings.wroteWith(new ClientSettings.Acks(1, NOW)).and(ClientSettings.readUncommitted("in", NOW));
-        ClientSettings after = ClientSettings.wroteWith(new ClientSettings.Acks(-1, NOW.plusSeconds(1))).and(ClientSettings.readCommitted(NOW.plusSeconds(1)));
+        ClientSettings before = ClientSettings.wroteWith(new ClientSettings.Acks(1, NOW))
+                .and(ClientSettings.readUncommitted("in", NOW));
+        ClientSettings after = ClientSettings.wroteWith(new ClientSettings.Acks(-1, NOW.plusSeconds(1)))
+                .and(ClientSettings.readCommitted(NOW.plusSeconds(1)));
         clients = before;
-Application.Builder shop = classic("shop").offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW, NOW)));
- assertThat(kinds(shop)).containsExactly(Kind.WEAK_ACKS, Kind.READS_UNCOMMITTED);
+        Application.Builder shop = classic("shop").offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW, NOW)));
+        assertThat(kinds(shop)).containsExactly(Kind.WEAK_ACKS, Kind.READS_UNCOMMITTED);
 
         clients = after.and(before);
 
         assertThat(clients).isEqualTo(before.and(after).and(after));
- assertThat(kinds(shop)).isEmpty();
+        assertThat(kinds(shop)).isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import dev.topoxy.filters.description.store.TopologyHistory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+
 /** A description store that only keeps checkpoints. */
 public record CheckpointHistory(GroupRecords records) implements TopologyHistory {
 

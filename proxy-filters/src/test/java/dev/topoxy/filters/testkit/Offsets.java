@@ -37,7 +37,9 @@ public final class Offsets {
         return new GroupOffsets(
                 List.of(partitions),
                 List.of(),
-                lastCommit, Optional.empty(), Duration.ofSeconds(30),
+                lastCommit,
+                Optional.empty(),
+                Duration.ofSeconds(30),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -87,7 +89,8 @@ public final class Offsets {
         return new GroupOffsets(
                 List.of(),
                 List.of(),
-                Optional.empty(), Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Duration.ZERO,
                 Optional.empty(),
                 Optional.empty(),
