@@ -22,15 +22,17 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator pastes the lines of an alarm into the file of a running proxy. */
+/** Checks with a running proxy what an operator sees of applications whose delays are normal. */
 @Tag("long")
 class NormalIT {
 
@@ -44,12 +46,7 @@ class NormalIT {
 
     @Test
     void the_lines_of_an_alarm_end_it_without_a_restart(@TempDir Path directory) throws Exception {
-        Path file =
-                Files.writeString(directory.resolve("topoxy.yaml"), """
-            admin: {listen: "%s"}
-            clusters:
-              - {bootstrap.servers: "%s", listen: "%s"}
-            """.formatted(admin, brokers.bootstrap(), listen));
+        Path file = configure(directory);
         brokers.createTopics(1, TOPIC);
         try (ProxyProcess proxy = ProxyProcess.withConfig(file, listen, directory.resolve("proxy.log"))) {
             write();
@@ -77,6 +74,37 @@ class NormalIT {
         }
     }
 
+    @Test
+    void a_consumer_without_a_member_is_in_the_lineage(@TempDir Path directory) throws Exception {
+        TopicPartition partition = new TopicPartition("checkpointed-input", 0);
+        brokers.createTopics(1, partition.topic());
+        try (ProxyProcess proxy =
+                        ProxyProcess.withConfig(configure(directory), listen, directory.resolve("proxy.log"));
+                var consumer = consumer(proxy.bootstrap(), "checkpointed")) {
+            consumer.assign(List.of(partition));
+            consumer.commitSync(Map.of(partition, new OffsetAndMetadata(0)));
+
+            await().atMost(Scene.PATIENCE)
+                    .untilAsserted(() -> assertThat(get("/api/v1/clusters/main/lineage"))
+                            .contains("{\"group\":\"checkpointed\",\"reads\":[\"checkpointed-input\"]"));
+        }
+    }
+
+    private Path configure(Path directory) throws IOException {
+        return Files.writeString(directory.resolve("topoxy.yaml"), """
+            admin: {listen: "%s"}
+            clusters:
+              - {bootstrap.servers: "%s", listen: "%s"}
+            """.formatted(admin, brokers.bootstrap(), listen));
+    }
+
+    private static KafkaConsumer<String, String> consumer(String servers, String group) {
+        return new KafkaConsumer<>(
+                Map.of("bootstrap.servers", servers, "group.id", group, "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer());
+    }
+
     private void write() throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", brokers.bootstrap()), new StringSerializer(), new StringSerializer())) {
@@ -87,10 +115,7 @@ class NormalIT {
     }
 
     private void runJob() {
-        try (var consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", listen, "group.id", GROUP, "auto.offset.reset", "earliest"),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = consumer(listen, GROUP)) {
             consumer.subscribe(List.of(TOPIC));
             await().atMost(Scene.PATIENCE)
                     .pollInSameThread()
@@ -107,12 +132,15 @@ class NormalIT {
 
     /** Returns the samples of this application. The proxy may also list stopped groups of other tests. */
     private String metrics() throws IOException {
-        try (InputStream in =
-                URI.create("http://" + admin + "/metrics/applications").toURL().openStream()) {
-            return new String(in.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> line.contains(GROUP))
-                    .collect(Collectors.joining("\n"));
+        return get("/metrics/applications")
+                .lines()
+                .filter(line -> line.contains(GROUP))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private String get(String path) throws IOException {
+        try (InputStream in = URI.create("http://" + admin + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), UTF_8);
         }
     }
 }

@@ -127,7 +127,8 @@ final class SlowRhythms {
                     }
                 }
                 consumer.resume(consumer.paused().stream()
-                        .filter(each -> !pausedUntil.get(each).isAfter(Instant.now()))
+                        .filter(each ->
+                                !pausedUntil.getOrDefault(each, Instant.MIN).isAfter(Instant.now()))
                         .toList());
             }
         }

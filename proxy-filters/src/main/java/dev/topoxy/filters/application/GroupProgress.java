@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -131,12 +132,8 @@ final class GroupProgress {
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
         partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
 
-        delays.keySet()
-                .retainAll(read.stream().map(each -> each.facts().topic()).collect(Collectors.toSet()));
+        selectDelays(read.stream().map(each -> each.facts().topic()).collect(Collectors.toSet()));
 
-        read.forEach(
-                each -> Optional.ofNullable(restoredDelays.remove(each.facts().topic()))
-                        .ifPresent(usual -> delays.put(each.facts().topic(), usual)));
         CommitRhythm rhythm = CommitRhythm.of(commitWaits, waitsWhileFetching);
         List<Wait> waits = new ArrayList<>();
         List<PartitionFigures> figures = read.stream()
@@ -206,6 +203,13 @@ final class GroupProgress {
         }
         pasts.applyTo(progress, partition.name(), group);
         return figures;
+    }
+
+    /** Keeps the delays of the topics that the group reads, and takes up those that were restored. */
+    private void selectDelays(Set<String> topics) {
+        delays.keySet().retainAll(topics);
+        topics.forEach(topic ->
+                Optional.ofNullable(restoredDelays.remove(topic)).ifPresent(usual -> delays.put(topic, usual)));
     }
 
     private static long untilMove(PartitionProgress progress, long since) {
