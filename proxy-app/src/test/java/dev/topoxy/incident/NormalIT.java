@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.NewTopics;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import java.io.IOException;
@@ -17,10 +18,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -47,20 +51,30 @@ class NormalIT {
     @Test
     void the_lines_of_an_alarm_end_it_without_a_restart(@TempDir Path directory) throws Exception {
         Path file = configure(directory);
-        brokers.createTopics(1, TOPIC);
+        try (Admin direct = brokers.admin()) {
+            NewTopics.create(
+                    direct, List.of(new NewTopic(TOPIC, 1, (short) 1).configs(Map.of("retention.ms", "7200000"))));
+        }
         try (ProxyProcess proxy = ProxyProcess.withConfig(file, listen, directory.resolve("proxy.log"))) {
             write();
             runJob();
             write();
             JsonNode alarm = awaitDetails(
-                    details -> details.at("/problems/0/kind").asText().equals("stopped"));
+                    details -> details.at("/problems/0/kind").asText().equals("stopped")
+                            && details.path("risks").size() == 1);
             assertThat(metrics()).contains("topoxy_application_problem_active{");
 
-            Files.writeString(file, alarm.at("/problems/0/ifIntended").asText(), APPEND);
+            Files.writeString(
+                    file,
+                    alarm.at("/risks/0/ifIntended").asText()
+                            + alarm.at("/problems/0/ifIntended").asText().replace("normal:\n", ""),
+                    APPEND);
 
             JsonNode ignored = awaitDetails(details -> details.has("ignoredProblems"));
             assertThat(ignored.path("status").asText()).isEqualTo("unknown");
             assertThat(ignored.path("problems")).isEmpty();
+            assertThat(ignored.path("risks")).isEmpty();
+            assertThat(ignored.at("/ignoredRisks/0/kind").asText()).isEqualTo("unread_records_expire");
             assertThat(ignored.at("/ignoredProblems/0/since")).isEqualTo(alarm.at("/problems/0/since"));
             assertThat(metrics())
                     .contains("topoxy_application_lag_normal{")
@@ -105,11 +119,14 @@ class NormalIT {
                 new StringDeserializer());
     }
 
+    /** Writes records that are near the end of their retention. */
     private void write() throws Exception {
+        long written = Instant.now().minus(Duration.ofMinutes(100)).toEpochMilli();
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", brokers.bootstrap()), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 10; i++) {
-                producer.send(new ProducerRecord<>(TOPIC, "order")).get();
+                producer.send(new ProducerRecord<>(TOPIC, 0, written, "key", "order"))
+                        .get();
             }
         }
     }
