@@ -1,6 +1,7 @@
 package dev.topoxy.incident;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Properties;
@@ -80,7 +81,7 @@ final class Instance {
     }
 
     void addThread() {
-        requireNonNull(running).addStreamThread().orElseThrow();
+        assertThat(requireNonNull(running).addStreamThread()).isPresent();
     }
 
     KafkaStreams.State state() {
