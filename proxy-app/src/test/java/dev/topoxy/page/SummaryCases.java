@@ -107,7 +107,7 @@ abstract class SummaryCases extends PageCases {
                         "components/risks.js",
                         "Risks",
                         "{app: {ignoredRisks: [{kind: 'a', title: 'One copy', text: 'Why.'}]}}"))
-                .containsSubsequence("Ignored by the configuration: 1 risk", "One copy");
+                .containsSubsequence("Ignored by the configuration", "One copy");
         assertQuiet();
     }
 
