@@ -65,6 +65,9 @@ public final class RunningShop implements AutoCloseable {
                 "clusters:\n" + cluster(CLUSTER, cluster.bootstrap(), listen)
                         + cluster(
                                 "empty", cluster.bootstrap(), "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS))
+                        // Without a store, it would list the groups that other tests have left behind.
+                        + "    topology.description:\n      group.streams.topology.description.class: file\n"
+                        + "      plugin.config: {directory: " + directory.resolve("empty") + "}\n"
                         + "admin:\n  publish: anyone\n  listen: " + admin + "\n");
         ProxyProcess proxy = ProxyProcess.withConfig(config, listen, directory.resolve("proxy.log"));
         RunningShop shop = new RunningShop(cluster, proxy, "http://" + admin + "/");

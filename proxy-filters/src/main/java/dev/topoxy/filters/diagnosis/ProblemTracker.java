@@ -81,10 +81,9 @@ public final class ProblemTracker {
         return earlier != null && earlier.includes(problem);
     }
 
-    /** Returns whether an application has problems from before the start that are neither found again nor over. */
+    /** Returns whether an application has problems, and had some before the start. */
     public boolean hasInherited(String application) {
-        InheritedProblems earlier = inherited.get(application);
-        return earlier != null && !earlier.open().isEmpty();
+        return inherited.get(application) != null && !reported(application).isEmpty();
     }
 
     /** Ends the problems that a deleted application had before the start. */
