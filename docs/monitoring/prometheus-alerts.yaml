@@ -113,11 +113,20 @@ groups:
   - name: topoxy-applications
     interval: 15s
     rules:
+      # After its start, a gateway without a store lists all stopped groups of the cluster. Only those count that used a
+      # proxy within the hour before.
+      - record: topoxy:proxied
+        expr: >-
+          max by (cluster, group) (topoxy_application_status unless ignoring (status) topoxy_application_only_listed)
+          or max by (cluster, group) (topoxy_application_only_listed) and on (cluster, group) max_over_time(topoxy:proxied[1h])
+      - record: topoxy:unproxied
+        expr: max by (cluster, group) (topoxy_application_only_listed) unless topoxy:proxied
       # Problems that no proxy knows to be the effect of another one.
       - record: topoxy:causes
         expr: >-
           max by (cluster, group, kind, severity, role) (topoxy_application_problem_active)
           unless on (cluster, group, kind) topoxy_application_problem_active{role="effect"}
+          unless on (cluster, group) topoxy:unproxied
       # Applications that are stopped or late.
       - record: topoxy:delayed
         expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|deployment_refused"})
@@ -225,14 +234,14 @@ groups:
           (max by (cluster, group) (topoxy_application_lag_seconds)
             or max by (cluster, group) (last_over_time(topoxy_application_lag_seconds[30m]))
             and on (cluster, group) ALERTS{alertname="TopoxyApplicationBehind", alertstate="firing"}) > 1800
-          unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy_application_lag_normal
+          unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy:unproxied or topoxy_application_lag_normal
             or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'Records have waited {{ $value | humanizeDuration }} for {{ reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }} in cluster {{ $labels.cluster }}'
       - alert: TopoxyApplicationLagUnknown
-        expr: sum by (cluster, group) (topoxy_application_lag_unknown_partitions) > 0 unless on (cluster, group) topoxy:delayed
+        expr: sum by (cluster, group) (topoxy_application_lag_unknown_partitions) > 0 unless on (cluster, group) (topoxy:delayed or topoxy:unproxied)
         for: 30m
         labels: {severity: info}
         annotations:

@@ -84,7 +84,7 @@ class AlertsIT {
             assertThat(chatLines()).hasSize(2).last().asString().startsWith("resolved: invoices");
             assertThat(team.messages())
                     .map(message -> message.path("event").asText())
-                    .containsExactly("started", "ongoing", "ended");
+                    .containsExactly("started", "ended");
             assertThat(others.requests()).isZero();
             assertThat(Files.readString(proxy.jvm().log()))
                     .contains("webhook.routes[0].url returned HTTP status 429")
@@ -165,7 +165,6 @@ class AlertsIT {
         awaitResult("absent(topoxy:known)");
         proxy.restart();
         awaitResult("topoxy:found{group=\"invoices\", kind=\"stopped\"}");
-        await().atMost(PATIENCE).until(() -> team.requests() > 1);
     }
 
     private void recover(KafkaCluster cluster) throws Exception {
@@ -178,9 +177,10 @@ class AlertsIT {
         }
         try (ChildJvm invoices = example("Invoices")) {
             awaitLine(invoices, "invoices: RUNNING");
+            await().atMost(PATIENCE).until(() -> team.requests() > 1);
             team.respond(200, "ok");
             await().atMost(PATIENCE).until(() -> chatLines().size() > 1);
-            await().atMost(PATIENCE).until(() -> team.received().size() > 2);
+            await().atMost(PATIENCE).until(() -> team.received().size() > 1);
         }
     }
 

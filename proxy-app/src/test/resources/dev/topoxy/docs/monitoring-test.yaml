@@ -224,3 +224,27 @@ tests:
               summary: "??here???all in cluster c is delayed: stopped"
               description: "`topoxy explain ??here???all` shows the cause and the fix."
               url: ""
+
+  - name: of the groups that a restarted gateway only knows from the brokers, only its former ones have alerts
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="orders",status="critical"}', values: 1x10 stale _ 1x90}
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="orders",kind="stopped",severity="critical",role="leading"}', values: 1x10 stale _ 1x90}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="orders"}', values: 0x10 stale _ 660x90}
+      - {series: 'topoxy_application_only_listed{instance="a",cluster="c",group="orders"}', values: _x13 1x90}
+      - {series: 'topoxy_application_status{instance="a",cluster="c",group="abandoned",status="critical"}', values: _x13 1x90}
+      - {series: 'topoxy_application_problem_active{instance="a",cluster="c",group="abandoned",kind="stopped",severity="critical",role="leading"}', values: _x13 1x90}
+      - {series: 'topoxy_application_proxy_start_time_seconds{instance="a",cluster="c",group="abandoned"}', values: _x13 660x90}
+      - {series: 'topoxy_application_lag_seconds{instance="a",cluster="c",group="abandoned",topic="in"}', values: _x13 90000x90}
+      - {series: 'topoxy_application_lag_unknown_partitions{instance="a",cluster="c",group="abandoned",topic="in"}', values: _x13 1x90}
+      - {series: 'topoxy_application_only_listed{instance="a",cluster="c",group="abandoned"}', values: _x13 1x90}
+    promql_expr_test:
+      - eval_time: 100m
+        expr: count by (alertname, group) (ALERTS)
+        exp_samples: [{labels: '{alertname="TopoxyApplicationDelayed",group="orders"}', value: 1}]
+      - eval_time: 100m
+        expr: count by (group) (count_over_time(ALERTS[100m]))
+        exp_samples: [{labels: '{group="orders"}', value: 1}]
+      - eval_time: 100m
+        expr: min(min_over_time((count(ALERTS{alertstate="firing"}) or vector(0))[98m:15s]))
+        exp_samples: [{value: 1}]

@@ -143,6 +143,11 @@ public final class PrometheusExport {
                 "status",
                 "1 for the status of an application. Several proxies may export it.",
                 (cluster, group) -> Map.of(label("status", cluster.status(group)), 1.0)),
+        // After the status, so that no scrape has the status of such a group without this.
+        ONLY_LISTED(
+                "only_listed",
+                "1 for a stopped group that a gateway without a store has found at the brokers, and has not seen use a proxy.",
+                (cluster, group) -> cluster.isOnlyListed(group) ? Map.of("", 1.0) : Map.of()),
         PROXY_START(
                 "proxy_start_time_seconds",
                 "Time at which this proxy started, in seconds since 1970. The alert rules notice a restart by it.",

@@ -46,7 +46,7 @@ public final class Announcer {
      *
      * @param problems the leading one first, without ignored ones
      * @param ignored the kinds of the problems that the configuration ignores
-     * @param inherited tests whether an earlier process has sent a problem to this receiver
+     * @param inherited tests whether an earlier process has sent a problem to this receiver, or must be assumed to have
      */
     public record Verdict(List<Problem> problems, Set<Kind> ignored, Predicate<Problem> inherited, boolean healthy) {}
 

@@ -109,11 +109,15 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private static Announcer.Verdict verdict(Applications applications, String name, Receiver receiver) {
+        // Such a group may belong to anybody. Its problem is only noted, so that its end is sent if it connects again.
+        boolean isOnlyListed = applications.isOnlyListed(name);
         return new Announcer.Verdict(
-                applications.problems(name),
+                applications.problems(name).stream()
+                        .filter(problem -> !isOnlyListed || problem.since().isBefore(applications.startedAt()))
+                        .toList(),
                 applications.ignoredProblems(name).stream().map(Problem::kind).collect(Collectors.toSet()),
-                problem -> receiver.isOriginal && applications.wasReportedBefore(name, problem),
-                applications.status(name) == Applications.Status.HEALTHY);
+                problem -> isOnlyListed || (receiver.isOriginal && applications.wasReportedBefore(name, problem)),
+                !isOnlyListed && applications.status(name) == Applications.Status.HEALTHY);
     }
 
     /** Returns the number of messages with a result. Does not block. */

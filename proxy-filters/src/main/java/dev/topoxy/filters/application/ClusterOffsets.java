@@ -173,6 +173,11 @@ public final class ClusterOffsets {
         return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
     }
 
+    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    public boolean isOnlyListed(String group) {
+        return tracker.isOnlyListed(group);
+    }
+
     /** Returns whether a group has been deleted or has expired, and has not been used since. */
     public boolean isDeleted(String group) {
         return tracker.deletedAt(group).isPresent()

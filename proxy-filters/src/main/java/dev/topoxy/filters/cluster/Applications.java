@@ -285,9 +285,14 @@ public final class Applications {
         return ifVisible(name, () -> problems.exported(name), List.of());
     }
 
-    /** Returns the number of reported problems of each kind that occurs. */
+    /** Returns whether only the brokers' list names an application. It may never have used a proxy, so it must page nobody. */
+    public boolean isOnlyListed(String name) {
+        return ifVisible(name, () -> snapshots.offsets().isOnlyListed(name), false);
+    }
+
+    /** Returns the number of reported problems of each kind that occurs, without applications that are {@linkplain #isOnlyListed only listed}. */
     public Map<Kind, Integer> problemCounts() {
-        return problems.counts(groups::shows);
+        return problems.counts(name -> groups.shows(name) && !isOnlyListed(name));
     }
 
     /** Returns the groups in which this proxy may answer for partitions. */

@@ -138,6 +138,9 @@ final class Diagnostician {
         String name = application.name();
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
         found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
+        if (offsets.isOnlyListed(name)) {
+            found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
+        }
         if (offsets.isDeleted(name)) {
             problems.deleted(name);
         }

@@ -276,6 +276,11 @@ public record Problem(
         return toBuilder().command(command.flatMap(ShellCommand::rebuild)).build();
     }
 
+    /** Returns this problem with another sentence at the end of its text. */
+    public Problem adding(String sentence) {
+        return toBuilder().text(text + " " + sentence).build();
+    }
+
     Problem startingAt(Instant start) {
         return toBuilder().since(start).build();
     }

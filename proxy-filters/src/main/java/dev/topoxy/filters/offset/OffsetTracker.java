@@ -99,6 +99,11 @@ public final class OffsetTracker {
         return read(groupId, group -> !group.hasHadMembers()).orElse(false);
     }
 
+    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    public boolean isOnlyListed(String groupId) {
+        return read(groupId, TrackedOffsets::isOnlyListed).orElse(false);
+    }
+
     /** Returns why the brokers cannot be asked, and how to change that. */
     private Optional<String> whyNoQueries() {
         return whyNoQueries.get();

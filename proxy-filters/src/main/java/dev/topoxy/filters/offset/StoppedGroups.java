@@ -178,6 +178,9 @@ public final class StoppedGroups {
             if (candidate.source != Source.CHECKPOINT_WITHOUT_MEMBERS) {
                 group.expectMembers();
             }
+            if (candidate.source == Source.BROKERS) {
+                group.markOnlyListed();
+            }
         });
     }
 }

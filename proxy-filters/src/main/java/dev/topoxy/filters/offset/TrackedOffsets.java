@@ -37,6 +37,7 @@ final class TrackedOffsets {
     private boolean hadMembers;
     private boolean hasMembers;
     private boolean hasCommittedHere;
+    private boolean isOnlyListed;
 
     TrackedOffsets(int maxPartitions) {
         this.maxPartitions = maxPartitions;
@@ -149,6 +150,15 @@ final class TrackedOffsets {
         hadMembers = true;
     }
 
+    /** Records that this proxy only knows the group from the brokers' list. */
+    void markOnlyListed() {
+        isOnlyListed = true;
+    }
+
+    boolean isOnlyListed() {
+        return isOnlyListed && !hasCommittedHere;
+    }
+
     boolean readsCommitted() {
         return readsCommitted;
     }
@@ -193,6 +203,7 @@ final class TrackedOffsets {
     void tick(boolean anyMembers, long now) {
         hasMembers = anyMembers;
         hadMembers |= anyMembers;
+        isOnlyListed &= !anyMembers;
         for (TrackedPartition each : partitions) {
             each.fetch().tick();
             grown |= each.trail().tick(now);

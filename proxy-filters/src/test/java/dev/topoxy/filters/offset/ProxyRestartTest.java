@@ -217,6 +217,22 @@ class ProxyRestartTest {
     }
 
     @Test
+    void a_group_that_only_the_brokers_name_is_marked_until_it_connects() {
+        suffer(Fault.STOPPED);
+        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isFalse();
+
+        world.restartProxy();
+        world.run(90);
+        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isTrue();
+        assertThat(world.problems().get(0).text()).contains("has not seen this group use a proxy");
+        assertThat(world.proxy.applications.problemCounts()).isEmpty();
+
+        world.start(0, 1);
+        world.run(10);
+        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isFalse();
+    }
+
+    @Test
     void a_gateway_with_a_store_leaves_alone_the_groups_that_never_used_it() {
         suffer(Fault.STOPPED);
 

@@ -36,10 +36,7 @@ final class ExportCheck {
         all.forEach(shown -> shown.exported().forEach(partition -> rightAt.putIfAbsent(partition, at)));
         Truth truth = recording.truthAt(at);
         boolean isExcused = allowance.isSettling(at) || truth.brokers().size() < brokersForWriting;
-        // A proxy that may not query can list an application from its checkpoint, and know none of its partitions.
-        boolean isListed = all.stream()
-                .anyMatch(shown -> shown.status().isPresent()
-                        && !(allowance.lacksRights() && allowance.hasMissedAllFetches(shown)));
+        boolean isListed = all.stream().anyMatch(shown -> shown.status().isPresent());
         rightAt.replaceAll((partition, since) -> {
             List<String> exporters = all.stream()
                     .filter(shown -> shown.exported().contains(partition))
