@@ -20,7 +20,7 @@ class LiveWatchTest {
     private static final String HEALTHY = """
         {"status": "healthy", "problems": []}""";
     private static final String STOPPED = """
-        {"status": "critical", "problems": [{"kind": "stopped"}]}""";
+        {"status": "critical", "problems": [{"kind": "stopped", "since": "2026-01-05T14:00:00Z"}]}""";
 
     private final HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final LiveWatch watch =
