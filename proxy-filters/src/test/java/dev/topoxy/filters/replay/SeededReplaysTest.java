@@ -15,8 +15,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SeededReplaysTest {
 
@@ -62,26 +60,6 @@ class SeededReplaysTest {
                         Plan.recordingOf(seed, names),
                         tape -> Plan.random(tape, seed),
                         replay -> check(Plan.recordingOf(seed, names), replay)));
-    }
-
-    /** Each of these plans has found a fault that the first hundred do not. */
-    @ParameterizedTest
-    @CsvSource({
-        "crashes-with-progress, 997", // another gateway still lists the crashed members
-        "large-record-b, 144", // one partition advances, and another has not since the proxy started
-        "open-transaction, 877", // the transaction was open before the proxy started
-        "ordinary-transactional, 817", // the commit after a timeout passes another gateway
-        "poison-restarts-b, 171", // a new sidecar has not heard the others yet
-        "poison-threads-a, 887", // the next thread joins through another gateway
-        "rollbacks, 1", // a new gateway may not ask whether the group commits
-        "rollbacks, 14", // a new sidecar has seen no commit of the producer
-        "rollbacks, 182", // a gateway carries only the producer
-        "static-member-crashes, 389" // all that waited during a pause has the same time
-    })
-    void rare_plans_stay_right(String recording, long seed) {
-        Tape tape = Tape.named(recording);
-
-        Replay.play(tape, Plan.random(tape, seed)).assertRight();
     }
 
     static void check(String recording, Replay replay) {

@@ -1,0 +1,27 @@
+package dev.topoxy.filters.replay;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each of these plans has found a fault that the hundred of {@link SeededReplaysTest} do not. */
+class RarePlansTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "crashes-with-progress, 997", // another gateway still lists the crashed members
+        "large-record-b, 144", // one partition advances, and another has not since the proxy started
+        "open-transaction, 877", // the transaction was open before the proxy started
+        "ordinary-transactional, 817", // the commit after a timeout passes another gateway
+        "poison-restarts-b, 171", // a new sidecar has not heard the others yet
+        "poison-threads-a, 887", // the next thread joins through another gateway
+        "rollbacks, 1", // a new gateway may not ask whether the group commits
+        "rollbacks, 14", // a new sidecar has seen no commit of the producer
+        "rollbacks, 182", // a gateway carries only the producer
+        "static-member-crashes, 389" // all that waited during a pause has the same time
+    })
+    void the_verdict_stays_right(String recording, long seed) {
+        Tape tape = Tape.named(recording);
+
+        Replay.play(tape, Plan.random(tape, seed)).assertRight();
+    }
+}
