@@ -75,7 +75,7 @@ public enum Patience {
     RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
     RELAPSE(
             Duration.ofMinutes(2),
-            "The same for a problem that has returned within this time, so that it does not flap."),
+            "The same for slowness or an imbalance that has returned within this time, so that it does not flap."),
     INHERITED(Duration.ofHours(1), "A problem from before a restart of Topoxy ends, unless it is found again."),
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
 

@@ -104,8 +104,9 @@ final class Diagnostician {
             versionUpdates.execute(sources.versions()::update);
         }
         checkpoints.restore(snapshots.observedNames());
-        Set<String> troubled =
-                problems.applications().stream().filter(problems::hasInherited).collect(Collectors.toSet());
+        Set<String> troubled = problems.applications().stream()
+                .filter(name -> !problems.reported(name).isEmpty())
+                .collect(Collectors.toSet());
         snapshots.alsoList(troubled);
         offsets.recall(sources.catalog(), checkpoints, snapshots::observedNames, troubled);
         Set<String> names = names();

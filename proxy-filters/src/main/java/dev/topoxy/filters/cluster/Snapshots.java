@@ -66,7 +66,7 @@ final class Snapshots {
         sources = next;
     }
 
-    /** Replaces the applications that exist although no facts about them have arrived since the start. */
+    /** Replaces the applications that exist because they have problems, even if nothing else is known about them. */
     void alsoList(Set<String> names) {
         alsoListed = names;
     }

@@ -162,9 +162,12 @@ public record Problem(
             return this == RECORDS_LOST || this == CHANGELOG_LOST || this == RECORDS_REPEATED || this == THREAD_DIED;
         }
 
-        /** Returns whether such a problem can come and go while its cause stays. A stop is over for certain. */
+        /**
+         * Returns whether such a problem comes and goes with a figure that is near its limit. The rules for errors and loops
+         * already wait for a repetition, and a stop is over for certain.
+         */
         boolean mayFlap() {
-            return !isEvent() && this != STOPPED && severity.compareTo(Severity.WARNING) <= 0;
+            return !isEvent() && compareTo(STOPPED) > 0 && severity.compareTo(Severity.WARNING) <= 0;
         }
 
         /** Returns whether the harm of such an event remains, even if the application goes on. */

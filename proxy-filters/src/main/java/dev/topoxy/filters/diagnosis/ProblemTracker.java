@@ -81,11 +81,6 @@ public final class ProblemTracker {
         return earlier != null && earlier.includes(problem);
     }
 
-    /** Returns whether an application has problems, and had some before the start. */
-    public boolean hasInherited(String application) {
-        return inherited.get(application) != null && !reported(application).isEmpty();
-    }
-
     /** Ends the problems that a deleted application had before the start. */
     public void deleted(String application) {
         inherited.remove(application);
@@ -101,6 +96,8 @@ public final class ProblemTracker {
         List<Problem> found = withInherited(
                 application,
                 diagnosed.stream()
+                        // Members that have lost their connections with this proxy's restart may still be returning.
+                        .filter(problem -> problem.kind() != Kind.STOPPED || Patience.RESTART.isOverAfter(uptime()))
                         .map(problem -> backdated(problem, application))
                         .toList());
         ProblemHistory before = history(name);

@@ -10,6 +10,9 @@ class RarePlansTest {
     @CsvSource({
         "crashes-with-progress, 997", // another gateway still lists the crashed members
         "large-record-b, 144", // one partition advances, and another has not since the proxy started
+        "long-rolling-restart, 584", // a new gateway has not seen the members that wait for a rebalance
+        "long-transaction-timeout, 664", // only its problems are left of an application
+        "missing-input-b, 272", // a loop ends and returns shortly before the recovery
         "open-transaction, 877", // the transaction was open before the proxy started
         "ordinary-transactional, 817", // the commit after a timeout passes another gateway
         "poison-restarts-b, 171", // a new sidecar has not heard the others yet
