@@ -11,8 +11,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
@@ -47,19 +51,33 @@ class SeededReplaysTest {
             // Only a commit shows which application a transactional id belongs to.
             "rollbacks");
 
+    /** All replays of a recording use the same of these threads. */
+    private final List<ExecutorService> players =
+            Stream.generate(Executors::newSingleThreadExecutor).limit(2).toList();
+
+    @AfterEach
+    void stop() {
+        players.forEach(ExecutorService::shutdownNow);
+    }
+
     @TestFactory
-    Stream<DynamicTest> no_layout_restart_or_pause_of_proxies_changes_the_verdict() {
+    List<DynamicTest> no_layout_restart_or_pause_of_proxies_changes_the_verdict() {
         List<String> names = RecordingFiles.PROJECT.names();
         LongStream seeds = Selection.seeds().length > 0
                 ? LongStream.of(Selection.seeds())
                 : LongStream.rangeClosed(1, REPLAYS).filter(seed -> Selection.includes(Plan.recordingOf(seed, names)));
         return seeds.boxed()
                 .sorted(Comparator.comparing(seed -> Plan.recordingOf(seed, names)))
-                .map(seed -> Selection.test(
-                        "seed " + seed,
-                        Plan.recordingOf(seed, names),
-                        tape -> Plan.random(tape, seed),
-                        replay -> check(Plan.recordingOf(seed, names), replay)));
+                .map(seed -> start(seed, names))
+                .toList();
+    }
+
+    /** Starts a replay, and returns the test that waits for it. */
+    private DynamicTest start(long seed, List<String> names) {
+        String name = Plan.recordingOf(seed, names);
+        Future<?> result = players.get(names.indexOf(name) % players.size())
+                .submit(() -> Selection.play(name, tape -> Plan.random(tape, seed), replay -> check(name, replay)));
+        return DynamicTest.dynamicTest("seed " + seed, result::get);
     }
 
     static void check(String recording, Replay replay) {

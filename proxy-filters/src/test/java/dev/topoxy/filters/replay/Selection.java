@@ -27,15 +27,18 @@ final class Selection {
         return Pattern.compile(SELECTED).matcher(recording).find();
     }
 
-    /** Returns the test of a replay. A selected one prints its journal. */
+    /** Returns the test of a replay. */
     static DynamicTest test(String title, String recording, Function<Tape, Plan> planner, Consumer<Replay> check) {
-        return DynamicTest.dynamicTest(title, () -> {
-            Tape tape = Tape.named(recording);
-            Replay replay = Replay.play(tape, planner.apply(tape));
-            if (!SELECTED.isEmpty()) {
-                System.out.println(replay.journal());
-            }
-            check.accept(replay);
-        });
+        return DynamicTest.dynamicTest(title, () -> play(recording, planner, check));
+    }
+
+    /** Plays and checks a replay. A selected one prints its journal. */
+    static void play(String recording, Function<Tape, Plan> planner, Consumer<Replay> check) {
+        Tape tape = Tape.named(recording);
+        Replay replay = Replay.play(tape, planner.apply(tape));
+        if (!SELECTED.isEmpty()) {
+            System.out.println(replay.journal());
+        }
+        check.accept(replay);
     }
 }

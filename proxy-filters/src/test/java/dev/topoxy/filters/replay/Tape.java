@@ -19,13 +19,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /** A recording whose requests have been paired with their responses. */
 final class Tape {
 
-    /** Recordings are large, so tests play all replays of one before they read the next. */
-    private static @Nullable Tape latest;
+    /** Recordings are large, so a thread plays all replays of one before it reads the next. */
+    private static final ThreadLocal<Tape> LATEST = new ThreadLocal<>();
 
     private final Recording recording;
     private final IdentityHashMap<WireEvent, RoundTrip> tripOfFrame = new IdentityHashMap<>();
@@ -68,9 +67,11 @@ final class Tape {
                 .add(trip);
     }
 
-    static synchronized Tape named(String name) {
+    static Tape named(String name) {
+        Tape latest = LATEST.get();
         if (latest == null || !latest.recording.name().equals(name)) {
             latest = new Tape(RecordingFiles.PROJECT.read(name));
+            LATEST.set(latest);
         }
         return latest;
     }
