@@ -36,6 +36,12 @@ final class GroupRecall {
 
     private record Restored(SavedProgress progress, Instant savedAt) {
 
+        Candidate candidate() {
+            Source withMembers = progress.commits() ? Source.CHECKPOINT : Source.SEEN;
+            return new Candidate(
+                    progress.hasHadMembers() ? withMembers : Source.CHECKPOINT_WITHOUT_MEMBERS, lastSeen());
+        }
+
         /** A later time would look like another run of a job. */
         Instant lastSeen() {
             return progress.job().map(SavedProgress.Job::seenAt).orElse(savedAt);
@@ -123,18 +129,13 @@ final class GroupRecall {
         Map<String, Candidate> candidates = new HashMap<>();
         if (mode != Mode.SIDECAR) {
             described(groups, start)
-                    .forEach(
-                            each -> candidates.put(each.groupId(), new Candidate(Source.DESCRIPTION, each.lastSeen())));
+                    .forEach(each -> candidates.put(each.groupId(), new Candidate(Source.SEEN, each.lastSeen())));
         }
         for (Map.Entry<String, Restored> each : restored.entries()) {
-            boolean hasMembers = each.getValue().progress.hasHadMembers();
+
             // Without members, a group that runs only shows itself at its next commit.
-            if (hasMembers || troubled.contains(each.getKey())) {
-                candidates.put(
-                        each.getKey(),
-                        new Candidate(
-                                hasMembers ? Source.CHECKPOINT : Source.CHECKPOINT_WITHOUT_MEMBERS,
-                                each.getValue().lastSeen()));
+            if (each.getValue().progress.hasHadMembers() || troubled.contains(each.getKey())) {
+                candidates.put(each.getKey(), each.getValue().candidate());
             }
         }
         candidates.keySet().removeAll(known);

@@ -36,7 +36,8 @@ public final class StoppedGroups {
         CHECKPOINT,
         /** The same, for consumers that assign their partitions themselves. */
         CHECKPOINT_WITHOUT_MEMBERS,
-        DESCRIPTION,
+        /** It has used a proxy, and may never have committed. */
+        SEEN,
         /** The brokers list it. It may never have used a proxy, so it only counts if records have waited since before the start. */
         BROKERS
     }

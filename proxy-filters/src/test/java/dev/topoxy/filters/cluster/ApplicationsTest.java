@@ -47,6 +47,9 @@ class ApplicationsTest {
     private Instant now = ReportedMetrics.NOW;
     private final GroupRegistry groups = registry();
 
+    /** The steady time of the model, which only passes while it diagnoses. */
+    private long modelNanos;
+
     private GroupRegistry registry() {
         return new GroupRegistry(HeapShare.ofBytes(1_000_000), this::nanoTime, () -> now);
     }
@@ -60,7 +63,7 @@ class ApplicationsTest {
 
     /** Starts a proxy with these groups, and returns the applications as it shows them. */
     private Applications applications(GroupRegistry here) {
-        model = new StubbedModel(here, Clocks.wall(() -> now))
+        model = new StubbedModel(here, Clocks.of(() -> modelNanos, () -> now))
                 .fleet(Fleets.of(groups))
                 .metrics(new ReportedMetrics("other"))
                 .heap(groupsShare, telemetryShare)
@@ -133,13 +136,12 @@ class ApplicationsTest {
     void an_application_is_not_blamed_for_members_that_did_not_fit_into_the_heap() {
         Applications withRoom = applications(groups);
         join("a");
-        now = now.plusSeconds(120);
-        model.diagnose();
+        diagnoseFor(120, model::diagnose);
         assertThat(withRoom.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
 
         groupsShare.reject(1);
         Applications withoutRoom = applications(groups);
-        model.diagnose();
+        diagnoseFor(120, model::diagnose);
 
         assertThat(withoutRoom.problems(SHOP)).isEmpty();
         assertThat(withoutRoom.whyNoMetrics(withoutRoom.find(SHOP).orElseThrow()))
@@ -173,6 +175,7 @@ class ApplicationsTest {
     private void diagnoseFor(int seconds, Runnable diagnosis) {
         for (int passed = 0; passed < seconds; passed += 5) {
             now = now.plusSeconds(5);
+            modelNanos += Duration.ofSeconds(5).toNanos();
             diagnosis.run();
         }
     }
