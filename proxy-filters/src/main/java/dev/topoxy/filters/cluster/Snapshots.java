@@ -131,7 +131,9 @@ final class Snapshots {
 
     /** A deleted application exists as long as its description is stored. */
     private boolean isGone(String name) {
-        return isDeleted(name) && sources.catalog().summary(name).isEmpty();
+        return isDeleted(name)
+                && !alsoListed.contains(name)
+                && sources.catalog().summary(name).isEmpty();
     }
 
     /** Returns whether the brokers no longer have a group, so that its former members do not matter. */

@@ -96,8 +96,7 @@ public final class ProblemTracker {
         List<Problem> found = withInherited(
                 application,
                 diagnosed.stream()
-                        // Members that have lost their connections with this proxy's restart may still be returning.
-                        .filter(problem -> problem.kind() != Kind.STOPPED || Patience.RESTART.isOverAfter(uptime()))
+                        .filter(problem -> problem.kind() != Kind.STOPPED || !mayBeReconnecting(application))
                         .map(problem -> backdated(problem, application))
                         .toList());
         ProblemHistory before = history(name);
@@ -131,6 +130,11 @@ public final class ProblemTracker {
             histories.put(name, after);
         }
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
+    }
+
+    /** Returns whether silent members may only have lost their connections when this proxy restarted. */
+    private boolean mayBeReconnecting(Application application) {
+        return !application.membership().members().isEmpty() && !Patience.RESTART.isOverAfter(uptime());
     }
 
     private List<Problem> withInherited(Application application, List<Problem> found) {
