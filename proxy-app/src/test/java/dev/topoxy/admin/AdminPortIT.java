@@ -188,8 +188,8 @@ class AdminPortIT {
     }
 
     /**
-     * Checks that all metrics exist, except for events that need not occur: TLS, rejected connections, and reports that
-     * a member sends while it leaves.
+     * Checks that all metrics exist, except for events that need not occur: TLS, rejected connections, messages to a
+     * webhook, and reports that a member sends while it leaves.
      */
     private void assertAllMetricsExist() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
@@ -205,6 +205,7 @@ class AdminPortIT {
                         "topoxy_tls_certificate_expiry_seconds",
                         "topoxy_tls_reload_failures_total",
                         "topoxy_connections_refused_total",
+                        "topoxy_webhook_messages_total",
                         "topoxy_telemetry_dropped_total");
         assertThat(metrics).containsPattern("topoxy_store_lag_seconds\\{cluster=\"main\"} [0-9]\\.0\n");
     }

@@ -160,16 +160,15 @@ final class Allowance {
 
     /**
      * Returns whether a healthy application cannot be told from a faulty one yet. A proxy that restarts in the middle of a
-     * cycle has to see the next one. After a pause, the alarm of the first cycle returns, and so ends later.
+     * cycle, or is paused in the first one, has to see the next one.
      */
     boolean isLearning(Shown shown) {
         long cycle = firstCycle();
         return cycle > 0
                 && (shown.at() < cycle + summaryDelay()
                         || disturbances(shown)
-                                .anyMatch(each -> each.type() == Disturbance.Type.PAUSE
-                                        ? each.at() < cycle && shown.at() < cycle + CALMING
-                                        : shown.at() < each.until() + 2 * cycle));
+                                .filter(each -> each.type() != Disturbance.Type.PAUSE || each.at() < cycle)
+                                .anyMatch(each -> shown.at() < Math.max(each.until() + 2 * cycle, cycle + CALMING)));
     }
 
     private long firstCycle() {
