@@ -47,7 +47,7 @@ class SeededReplaysTest {
 
     /** The same for single plans among the first thousand, by recording and seed. */
     private static final Map<String, Set<Violation.Type>> RARE_GAPS = Map.of(
-            // After a restart or a pause, one proxy names the problem a few seconds late.
+            // A restarted proxy names the problem a few seconds late, and a paused one misses an event.
             "blocked-processor 950", Set.of(NOT_NAMED, WRONG_WORDS),
             "replaced-thread 853", Set.of(NOT_NAMED),
             // Without the right to query, a partition of a stopped group is exported twice or not at all.
