@@ -380,6 +380,7 @@ class AuditIT {
             JsonNode details = shown.details();
             // It processes 50 records per second at most.
             assertThat(details.path("caughtUpInMs").asLong())
+                    .as("time to catch up in %s", details)
                     .isPositive()
                     .isGreaterThan(details.path("lag").asLong() * 15);
             assertThat(explain("slow", shown.admin())).contains("it will have caught up in ");
@@ -416,8 +417,8 @@ class AuditIT {
             browser.screenshot(Workspace.target("risks").resolve("overview.png"));
             browser.evaluate("location.hash = '#/main/applications/risky'");
             browser.await("document.querySelector('.risks .command')?.innerText.includes('cleanup.policy=compact')");
-            browser.click(".risks summary");
-            browser.await("document.querySelector('.risks details').innerText.includes('weak_acks')");
+            browser.click(".risks > details > summary");
+            browser.await("document.querySelector('.risks > details').innerText.includes('weak_acks')");
             browser.screenshot(Workspace.target("risks").resolve("summary.png"));
             browser.open(browser.evaluate("document.querySelector('.risks .manual-link').href")
                     .asText());
