@@ -129,13 +129,18 @@ class AuditIT {
     }
 
     private static StreamsApp.Setup create(String bootstrap, String id) {
+        return create(bootstrap, id, 2);
+    }
+
+    private static StreamsApp.Setup create(String bootstrap, String id, int partitions) {
         StreamsApp.Setup setup = StreamsApp.Setup.of(bootstrap, id).withSetting("group.protocol", "classic");
         // The topology has a global table, whose input must not expire.
         try (Admin admin = cluster.admin()) {
             NewTopics.create(
                     admin,
                     setup.topics().all().stream()
-                            .map(name -> new NewTopic(name, 2, (short) 1).configs(Map.of("retention.ms", "-1")))
+                            .map(name ->
+                                    new NewTopic(name, partitions, (short) 1).configs(Map.of("retention.ms", "-1")))
                             .toList());
         }
         return setup;
@@ -364,7 +369,8 @@ class AuditIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void an_application_that_is_behind_shows_when_it_will_have_caught_up() throws Exception {
-        StreamsApp.Setup slow = create(proxy.bootstrap(), "slow")
+        // A second partition might not be fetched for minutes, and so leave the time unknown.
+        StreamsApp.Setup slow = create(proxy.bootstrap(), "slow", 1)
                 .withTopology(topics -> {
                     StreamsBuilder builder = new StreamsBuilder();
                     builder.stream(topics.orders(), Consumed.with(Serdes.String(), Serdes.String()))
