@@ -230,10 +230,18 @@ final class EndangeredApp implements AutoCloseable {
     }
 
     JsonNode shown() throws IOException {
-        return MAPPER.readTree(
-                URI.create("http://127.0.0.1:" + around.adminPort + "/api/v1/clusters/main/applications/" + name)
-                        .toURL()
-                        .openStream());
+        return get("applications/" + name);
+    }
+
+    /** Returns the number of versions that the proxy keeps. One that runs for a few seconds may be missed. */
+    int versions() throws IOException {
+        return get("groups/" + name + "/history").path("versions").size();
+    }
+
+    private JsonNode get(String path) throws IOException {
+        return MAPPER.readTree(URI.create("http://127.0.0.1:" + around.adminPort + "/api/v1/clusters/main/" + path)
+                .toURL()
+                .openStream());
     }
 
     List<String> risks() throws IOException {

@@ -394,9 +394,12 @@ final class Losses {
 
     private static void unusedTopics(EndangeredApp app) throws Exception {
         app.create(app.input, app.output, app.name + "-eu-counts-changelog");
+        // The proxy lists the cluster's topics rarely, and might do so just before Streams creates this one.
+        app.create(changelog(app), Map.of("cleanup.policy", "compact"));
         app.start(append(app, "all"));
         app.send("a");
         app.awaitCommit(1);
+        await("the proxy to keep the first version").until(() -> app.versions() == 1);
         app.close();
         app.start(append(app, "renamed"));
         JsonNode risk = app.awaitOnly(Kind.UNUSED_TOPICS);
