@@ -98,9 +98,20 @@ class ToolsIT {
                 "1024",
                 "--throughput",
                 "-1");
-        run(KafkaTools.CONSUMER_PERFORMANCE, "--topic", "perf", "--num-records", records, "--group", "perf-group");
+        // By default, the tool gives up without an error if it has not got a record within 10 s.
+        String read = run(
+                KafkaTools.CONSUMER_PERFORMANCE,
+                "--topic",
+                "perf",
+                "--num-records",
+                records,
+                "--group",
+                "perf-group",
+                "--timeout",
+                "90000");
 
         assertThat(written).contains(records + " records sent");
+        assertThat(read).contains(", " + records + ", ");
         assertThat(count("perf", 3)).isEqualTo(RECORDS);
         String group = assertSameOutput(KafkaTools.CONSUMER_GROUPS, "--describe", "--group", "perf-group");
         assertThat(group).contains("perf-group").contains("perf");
