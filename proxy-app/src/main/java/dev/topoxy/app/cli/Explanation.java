@@ -98,9 +98,10 @@ final class Explanation {
     }
 
     private void ifIntended(@Nullable String configuration) {
-        if (configuration != null) {
+        String entry = Objects.toString(configuration, "");
+        if (!entry.isEmpty()) {
             lines.add(INDENT + "If this is intended, add to Topoxy's configuration:");
-            configuration.lines().forEach(line -> lines.add(INDENT + INDENT + line));
+            entry.lines().forEach(line -> lines.add(INDENT + INDENT + line));
         }
     }
 

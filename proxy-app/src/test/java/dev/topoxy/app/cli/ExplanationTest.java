@@ -70,6 +70,17 @@ class ExplanationTest {
     }
 
     @Test
+    void lines_to_paste_are_only_announced_where_there_are_some() throws IOException {
+        String text = explain("""
+                {'status':'delayed','problems':[
+                  {'kind':'stopped','title':'Stopped','since':'1970-01-01T00:00:00Z','ifIntended':'normal:'},
+                  {'kind':'restoring','title':'Restoring','since':'1970-01-01T00:00:00Z'}]}
+                """);
+
+        assertThat(text).containsOnlyOnce("If this is intended").contains("configuration:\n    normal:\n");
+    }
+
+    @Test
     void the_response_of_a_proxy_without_states_is_explained() throws IOException {
         String text = explain("""
                 {'status':'unknown','members':[{'member':'a','instance':'shop-0','state':'starting'}],
