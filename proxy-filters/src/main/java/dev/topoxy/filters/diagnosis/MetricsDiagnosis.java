@@ -32,7 +32,7 @@ final class MetricsDiagnosis {
     /** Part of the dropped records that counts as nearly all. */
     private static final double NEARLY_ALL = 0.8;
 
-    /** Maximum time since the last poll. Clients may report any number. */
+    /** Maximum of a time that follows from metrics. Clients may report any number. */
     private static final double MAX_SECONDS = Duration.ofDays(1).toSeconds();
 
     private static final int FEW_DROPPED = 10;
@@ -114,30 +114,35 @@ final class MetricsDiagnosis {
             Instant moved = task.restoreMovedAt().orElse(application.time());
             (Patience.BLOCKED.hasPassed(moved, reported) ? paused : moving).add(task);
         }
-        // Up to Kafka Streams 4.3.1, restored tasks may report remaining records until all tasks of the thread are
-        // restored.
         Set<String> restoringMembers = moving.stream().map(Task::memberId).collect(Collectors.toSet());
-        paused.stream()
-                .filter(task -> !restoringMembers.contains(task.memberId()))
-                .forEach(this::addStuck);
-        if (!moving.isEmpty()) {
-            addRestoring(moving);
+        List<Task> restoring = new ArrayList<>(moving);
+        for (Task task : paused) {
+            if (!restoringMembers.contains(task.memberId())) {
+                addStuck(task);
+            } else if (task.restoreRemaining().equals(task.restoreHighest())) {
+                // It waits for its turn. One that has begun may be complete: up to Kafka Streams 4.3.1, restored tasks
+                // may report remaining records until all tasks of the thread are restored.
+                restoring.add(task);
+            }
+        }
+        if (!restoring.isEmpty()) {
+            addRestoring(restoring);
         }
     }
 
-    private void addRestoring(List<Task> moving) {
-        int tasks = Math.max(application.activeTasks().size(), moving.size());
-        long records = moving.stream()
+    private void addRestoring(List<Task> restoring) {
+        int tasks = Math.max(application.activeTasks().size(), restoring.size());
+        long records = restoring.stream()
                 .mapToLong(task -> task.restoreRemaining().orElse(0))
                 .sum();
-        String left = timeLeft(moving)
+        String left = timeLeft(restoring)
                 .map(time -> "About " + HumanReadable.duration(time))
                 .orElse(HumanReadable.plural(records, "record"));
         problems.add(Problem.of(
                 Kind.RESTORING,
                 "",
-                moving.size() + " of " + HumanReadable.plural(tasks, "task") + (moving.size() == 1 ? " is" : " are")
-                        + " restoring",
+                restoring.size() + " of " + HumanReadable.plural(tasks, "task")
+                        + (restoring.size() == 1 ? " is" : " are") + " restoring",
                 left + " left. Their partitions are not processed until then.",
                 application.time()));
     }
@@ -167,27 +172,20 @@ final class MetricsDiagnosis {
         return stores.size() == 1 ? " of " + stores.get(0) : "";
     }
 
-    /** Returns the time until the last of the tasks is restored, if it is known when all of them have started. */
-    private Optional<Duration> timeLeft(List<Task> tasks) {
-        Map<String, Instant> started = new HashMap<>();
-        application
-                .interruptions()
-                .forEach(interruption -> interruption.tasks().forEach(task -> started.put(task, interruption.from())));
-        double seconds = 0;
+    /** Returns the time until the last member has restored its tasks, if the speed of each is known. */
+    private static Optional<Duration> timeLeft(List<Task> tasks) {
+        Map<String, Double> secondsByMember = new HashMap<>();
         for (Task task : tasks) {
-            double remaining = task.restoreRemaining().orElse(0);
-            double restored = task.restoreHighest().orElse(0) - remaining;
-            Instant start = started.get(task.task());
-            if (start == null || restored <= 0) {
+            double speed = task.restoreSpeed().orElse(0);
+            if (speed <= 0) {
                 return Optional.empty();
             }
-            seconds = Math.max(
-                    seconds,
-                    remaining
-                            / restored
-                            * Duration.between(start, application.time()).toSeconds());
+            secondsByMember.merge(task.memberId(), task.restoreRemaining().orElse(0) / speed, Double::sum);
         }
-        return Optional.of(Duration.ofSeconds((long) seconds));
+        return secondsByMember.values().stream()
+                .max(Double::compare)
+                .filter(seconds -> seconds < MAX_SECONDS)
+                .map(seconds -> Duration.ofSeconds((long) Math.ceil(seconds)));
     }
 
     private void findDroppedRecords() {

@@ -140,6 +140,7 @@ final class ApplicationMetricsBuilder {
                         restore.map(each -> OptionalLong.of(each.remaining())).orElse(OptionalLong.empty()),
                         restore.map(each -> OptionalLong.of(each.highest())).orElse(OptionalLong.empty()),
                         restore.map(each -> time.apply(each.movedNanos())),
+                        member.rate(SeriesKey.ofTask(ClientMetric.RESTORE_REMAINING, key.task())),
                         OptionalLong.of(dropped),
                         member.rate(key)));
     }

@@ -150,16 +150,19 @@ class DiagnosisTest {
     @Test
     void a_restore_is_reported_with_the_time_that_is_left() {
         metrics.restore("0_1", 300_000, 400_000, NOW.minusSeconds(5));
-        rebalances.add(new Rebalance(
-                1,
-                NOW.minusSeconds(120),
-                Cause.LEFT,
-                List.of("m3"),
-                List.of("shop-1"),
-                List.of(new Interruption(List.of("0_1"), NOW.minusSeconds(120), Optional.empty(), Reason.RESTORING))));
         Problem problem = only(Kind.RESTORING);
         assertThat(problem.title()).isEqualTo("1 of 6 tasks is restoring");
-        assertThat(problem.text()).isEqualTo("About 6 min left. Their partitions are not processed until then.");
+        assertThat(problem.text()).isEqualTo("About 5 min left. Their partitions are not processed until then.");
+    }
+
+    @Test
+    void the_tasks_of_one_thread_are_restored_in_turn_and_threads_side_by_side() {
+        metrics.restore("0_1", 200_000, 400_000, NOW.minusSeconds(5));
+        metrics.restore("0_4", 60_000, 400_000, NOW.minusSeconds(5));
+        metrics.restore("0_5", 180_000, 180_000, NOW.minusSeconds(340));
+        Problem problem = only(Kind.RESTORING);
+        assertThat(problem.title()).isEqualTo("3 of 6 tasks are restoring");
+        assertThat(problem.text()).startsWith("About 4 min left.");
     }
 
     @Test

@@ -98,6 +98,7 @@ public final class ReportedMetrics implements LiveMetrics {
                 OptionalLong.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
+                OptionalDouble.empty(),
                 OptionalLong.of(0),
                 OptionalDouble.of(0));
     }
@@ -144,7 +145,7 @@ public final class ReportedMetrics implements LiveMetrics {
                 new Lag(each.topic(), each.partition(), each.partition() == partition ? total : 0, each.memberId()));
     }
 
-    /** Has a task restore its state. */
+    /** Has a task restore its state, on a member that restores 1,000 records per second. */
     public void restore(String task, long remaining, long highest, Instant movedAt) {
         tasks.replaceAll(each -> each.task().equals(task)
                 ? new Task(
@@ -153,6 +154,7 @@ public final class ReportedMetrics implements LiveMetrics {
                         OptionalLong.of(remaining),
                         OptionalLong.of(highest),
                         Optional.of(movedAt),
+                        OptionalDouble.of(1_000),
                         each.dropped(),
                         each.droppedPerMinute())
                 : each);
@@ -172,6 +174,7 @@ public final class ReportedMetrics implements LiveMetrics {
                         each.restoreRemaining(),
                         each.restoreHighest(),
                         each.restoreMovedAt(),
+                        each.restoreSpeed(),
                         OptionalLong.of(total),
                         OptionalDouble.of(perMinute))
                 : each);
