@@ -135,6 +135,7 @@ class ArchitectureTest {
                         "deploy",
                         "description",
                         "telemetry",
+                        "activity",
                         "offset",
                         "traffic",
                         "group",
@@ -169,6 +170,7 @@ class ArchitectureTest {
                             "checkpoint",
                             "fleet",
                             "telemetry",
+                            "activity",
                             "offset",
                             "traffic",
                             "group")

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.activity.GroupActivity;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.fleet.ObservedPeriod;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  * @param topology what was seen of its topology, if its clients push no description
  * @param offsets progress in the partitions that it reads
  * @param ledger how far it has got in its inputs and changelogs, and where that has broken
+ * @param activity what its threads do or wait for
  * @param errors what brokers have told its clients
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
  * @param norm what its operator has declared normal
@@ -69,6 +71,7 @@ public record Application(
         Ledger ledger,
         MemberHistory memberHistory,
         TopicUse topicUse,
+        GroupActivity activity,
         GroupErrors errors,
         Optional<DiscoveredGroup> discovered,
         Norm norm) {
@@ -359,6 +362,7 @@ public record Application(
         private Ledger ledger = Ledger.EMPTY;
         private MemberHistory memberHistory = MemberHistory.NONE;
         private TopicUse topicUse = TopicUse.NONE;
+        private GroupActivity activity = GroupActivity.NONE;
         private GroupErrors errors = GroupErrors.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
         private Norm norm = Norm.NONE;
@@ -419,6 +423,11 @@ public record Application(
             return this;
         }
 
+        public Builder activity(GroupActivity activity) {
+            this.activity = activity;
+            return this;
+        }
+
         public Builder errors(GroupErrors errors) {
             this.errors = errors;
             return this;
@@ -448,6 +457,7 @@ public record Application(
                     ledger,
                     memberHistory,
                     topicUse,
+                    activity,
                     errors,
                     discovered,
                     norm);

@@ -3,6 +3,7 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.activity.GroupActivity;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.Ledger;
@@ -193,6 +194,7 @@ public final class SimulatedGroup {
                 Ledger.EMPTY,
                 memberLog.of(name),
                 TopicUse.NONE,
+ GroupActivity.NONE,
                 new GroupErrors(
                         List.of(),
                         List.of(),
