@@ -1,5 +1,7 @@
 package dev.topoxy.jmh;
 
+import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Client;
@@ -42,6 +44,8 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
 
     static final String CLUSTER_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
+    private static final Optional<Broker> BROKER = Optional.of(new Broker(1, new HostPort("kafka-1", 9092)));
+
     ApiMessage response;
 
     StubConnection(ApiMessage response) {
@@ -61,6 +65,11 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
     @Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
         return CompletableFuture.completedFuture(new MetadataResponseData());
+    }
+
+    @Override
+    public Optional<Broker> broker() {
+        return BROKER;
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.topoxy.app.metrics.Samples;
 import dev.topoxy.app.metrics.TelemetryMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.app.metrics.WebhookMetrics;
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.event.RelayListener;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
@@ -72,6 +73,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         @Override
         public void clusterIdReported(String clusterId) {
             cluster.model.clusterIdReported(clusterId);
+        }
+
+        @Override
+        public void connectFailed(Broker broker, String reason) {
+            cluster.model.connectFailed(broker, reason);
         }
     }
 

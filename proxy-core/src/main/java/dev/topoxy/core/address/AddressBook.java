@@ -225,6 +225,11 @@ public final class AddressBook implements AddressMap {
         return named.isPresent() ? Optional.of(named.getAsInt()) : Optional.ofNullable(nodeByPort.get(endpoint.port()));
     }
 
+    /** Returns the broker that a listener endpoint belongs to, if its address is known. */
+    public Optional<Broker> brokerAt(ListenerEndpoint endpoint) {
+        return nodeAt(endpoint).flatMap(node -> brokerOf(node).map(address -> new Broker(node, address)));
+    }
+
     /** Returns a node's broker address if it is known, even if clients cannot reach the node. */
     Optional<HostPort> brokerOf(int nodeId) {
         return Optional.ofNullable(nodes.get(nodeId)).map(Node::broker);
@@ -236,9 +241,9 @@ public final class AddressBook implements AddressMap {
      * each call.
      */
     public List<HostPort> candidates(ListenerEndpoint endpoint) {
-        Optional<HostPort> known = nodeAt(endpoint).flatMap(this::brokerOf);
+        Optional<Broker> known = brokerAt(endpoint);
         if (known.isPresent()) {
-            return List.of(known.get());
+            return List.of(known.get().address());
         }
         List<HostPort> servers = new ArrayList<>(bootstrapServers);
         Collections.rotate(servers, -Math.floorMod(nextServer.getAndIncrement(), servers.size()));
@@ -252,9 +257,8 @@ public final class AddressBook implements AddressMap {
     public boolean leadsTo(ListenerEndpoint endpoint, HostPort broker) {
         boolean forOneNode = endpoint.node().isPresent() || nodePorts.contains(endpoint.port());
         return !forOneNode
-                || nodeAt(endpoint)
-                        .flatMap(this::brokerOf)
-                        .filter(broker::sameAs)
+                || brokerAt(endpoint)
+                        .filter(known -> known.address().sameAs(broker))
                         .isPresent();
     }
 

@@ -79,6 +79,7 @@ public final class BrokerConnector {
         private final ArrayDeque<InetAddress> addresses = new ArrayDeque<>();
         private final List<String> failures = new ArrayList<>();
         private final CompletableFuture<BrokerConnection> result = new CompletableFuture<>();
+        private String lastReason = "";
 
         Attempts(
                 EventLoop eventLoop,
@@ -97,8 +98,7 @@ public final class BrokerConnector {
             }
             HostPort candidate = candidates.pollFirst();
             if (candidate == null) {
-                result.completeExceptionally(
-                        new UpstreamException("cannot connect to any broker: " + String.join("; ", failures), null));
+                result.completeExceptionally(new UnreachableException(failures, lastReason));
                 return;
             }
             byte[] literal = NetUtil.createByteArrayFromIpAddressString(candidate.host());
@@ -125,6 +125,7 @@ public final class BrokerConnector {
 
         private void failed(HostPort candidate, @Nullable String reason) {
             if (!result.isDone()) {
+                lastReason = String.valueOf(reason);
                 failures.add(candidate + ": " + reason);
                 listener.brokerConnectFailed();
             }

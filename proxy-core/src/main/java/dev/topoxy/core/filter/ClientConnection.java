@@ -1,5 +1,6 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.log.ConnectionId;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Optional;
@@ -15,6 +16,12 @@ public interface ClientConnection {
 
     /** Returns who the client is. After its first request that needs a login, it is always the same object. */
     Client client();
+
+    /**
+     * Returns the broker that the connection leads to. Empty for a connection to the bootstrap address. It is known before
+     * the first request that only this broker can serve, and then always the same object.
+     */
+    Optional<Broker> broker();
 
     /** Returns the configured name of the cluster that the client connected to. */
     String clusterName();

@@ -1,5 +1,6 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.address.Broker;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +24,13 @@ public interface Feature {
     /** Receives the cluster id of each response that contains one. Called on an event loop. */
     default void clusterIdReported(String clusterId) {}
 
+    /**
+     * Receives each failure to connect a client to a broker. Called on an event loop.
+     *
+     * @param reason the error, such as "Connection refused"
+     */
+    default void connectFailed(Broker broker, String reason) {}
+
     /** Combines features. The first one is closest to the client, and the last one to the broker. */
     static Feature inOrder(List<Feature> features) {
         return new Feature() {
@@ -43,6 +51,11 @@ public interface Feature {
             @Override
             public void clusterIdReported(String clusterId) {
                 features.forEach(feature -> feature.clusterIdReported(clusterId));
+            }
+
+            @Override
+            public void connectFailed(Broker broker, String reason) {
+                features.forEach(feature -> feature.connectFailed(broker, reason));
             }
         };
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
@@ -71,6 +72,7 @@ final class FilteredConnection implements ClientConnection {
     private String clientId = "";
     private boolean clientIdSettled;
     private @Nullable Client client;
+    private Optional<Broker> broker = Optional.empty();
     private boolean observed;
     private boolean loggingIn;
     private boolean javaClient;
@@ -231,6 +233,16 @@ final class FilteredConnection implements ClientConnection {
     }
 
     @Override
+    public Optional<Broker> broker() {
+        if (broker.isEmpty()) {
+            broker = settings.addresses()
+                    .brokerAt(session.endpoint())
+                    .filter(known -> known.address().sameAs(relay.brokerAddress()));
+        }
+        return broker;
+    }
+
+    @Override
     public String clusterName() {
         return settings.clusterName();
     }
@@ -295,8 +307,8 @@ final class FilteredConnection implements ClientConnection {
      * The future fails if the broker closes the connection instead.
      */
     CompletableFuture<MetadataResponseData> learnAddresses() {
-        return brokerApis().thenCompose(broker -> {
-            short version = broker.range(ApiKeys.METADATA)
+        return brokerApis().thenCompose(apis -> {
+            short version = apis.range(ApiKeys.METADATA)
                     .flatMap(ApiVersionRange.supported(ApiKeys.METADATA)::intersect)
                     .orElseThrow(() -> new UnsupportedVersionException("No common Metadata version with the broker."))
                     .max();
@@ -325,7 +337,7 @@ final class FilteredConnection implements ClientConnection {
     /** A broker closes the connection if it gets an unknown version, or another request during a login. */
     private CompletableFuture<ApiMessage> sendIfHarmless(MetadataRequestData request) {
         boolean supported = knownBrokerApis()
-                .flatMap(broker -> broker.range(ApiKeys.METADATA))
+                .flatMap(apis -> apis.range(ApiKeys.METADATA))
                 .filter(versions -> versions.contains(METADATA_BY_ID))
                 .isPresent();
         if (!supported || loggingIn || relay.isEnding() || !tryCountLookup()) {

@@ -1,8 +1,10 @@
 package dev.topoxy.core.session;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.ListenerEndpoint;
 import dev.topoxy.core.broker.BrokerConnection;
+import dev.topoxy.core.broker.UnreachableException;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.identity.ClientInfo;
@@ -138,6 +140,7 @@ public final class Session {
             return;
         }
         long start = System.nanoTime();
+        Optional<Broker> wanted = settings.addresses().brokerAt(clientInfo.endpoint());
         CompletableFuture<BrokerConnection> connecting = settings.connector()
                 .connect(
                         client.eventLoop(),
@@ -149,6 +152,9 @@ public final class Session {
             if (failure == null) {
                 connected(broker, System.nanoTime() - start);
             } else {
+                if (failure instanceof UnreachableException unreachable) {
+                    wanted.ifPresent(known -> settings.features().connectFailed(known, unreachable.lastReason()));
+                }
                 close(new CloseReason(CloseReason.Kind.BROKER_UNREACHABLE, String.valueOf(failure.getMessage())));
             }
         });

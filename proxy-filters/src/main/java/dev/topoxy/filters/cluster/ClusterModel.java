@@ -1,5 +1,6 @@
 package dev.topoxy.filters.cluster;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
@@ -282,6 +283,11 @@ public final class ClusterModel implements Feature, AutoCloseable {
     @Override
     public void clusterIdReported(String clusterId) {
         features.clusterIdReported(clusterId);
+    }
+
+    @Override
+    public void connectFailed(Broker broker, String reason) {
+        features.connectFailed(broker, reason);
     }
 
     /** Returns the applications that readers may see, or empty for a plain relay. */

@@ -194,7 +194,7 @@ public final class SimulatedGroup {
                 Ledger.EMPTY,
                 memberLog.of(name),
                 TopicUse.NONE,
- GroupActivity.NONE,
+                GroupActivity.NONE,
                 new GroupErrors(
                         List.of(),
                         List.of(),

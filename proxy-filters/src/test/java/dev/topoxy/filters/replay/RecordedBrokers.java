@@ -84,6 +84,10 @@ final class RecordedBrokers implements BrokerQueries {
         return tape.recording().truthAt(Math.max(now, tape.lastResponse(apis, now) + TRUTH_DELAY));
     }
 
+    boolean runs(int broker) {
+        return truth().brokers().contains(broker);
+    }
+
     /** Answers a request that the proxy sends over a client's connection. */
     ApiMessage answer(ApiMessage request, short version) {
         ApiKeys api = ApiKeys.forId(request.apiKey());

@@ -2,6 +2,7 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.recording.WireEvent;
+import dev.topoxy.filters.recording.WireEvent.Closed;
 import dev.topoxy.filters.recording.WireEvent.Opened;
 import dev.topoxy.filters.recording.WireEvent.Request;
 import dev.topoxy.filters.recording.WireEvent.Response;
@@ -62,8 +63,8 @@ final class ReplayedClients {
             socket.request(tape.tripOf(request));
         } else if (event instanceof Response response) {
             socket.response(tape.tripOf(response));
-        } else {
-            socket.close();
+        } else if (event instanceof Closed closed) {
+            socket.close(closed.byClient());
             sockets.remove(event.connection());
         }
     }
@@ -152,8 +153,11 @@ final class ReplayedClients {
             }
         }
 
-        void close() {
+        void close(boolean byClient) {
             if (link != null) {
+                if (!byClient && opening.isEmpty() && !brokers.runs(opened.broker())) {
+                    link.refuse();
+                }
                 link.close();
             }
         }

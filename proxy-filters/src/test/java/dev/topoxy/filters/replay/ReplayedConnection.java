@@ -1,5 +1,6 @@
 package dev.topoxy.filters.replay;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.address.ListenerEndpoint;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
@@ -63,6 +64,7 @@ final class ReplayedConnection implements ClientConnection {
     };
 
     private final ConnectionId id;
+    private final Optional<Broker> broker;
     private final Feature model;
     private final RecordedBrokers brokers;
     private final ClientInfo info;
@@ -83,6 +85,9 @@ final class ReplayedConnection implements ClientConnection {
         this.model = model;
         this.brokers = brokers;
         id = new ConnectionId("c" + opened.connection());
+        broker = opened.broker() == WireEvent.BOOTSTRAP
+                ? Optional.empty()
+                : Optional.of(TestConnection.brokerWithId(opened.broker()));
         info = new ClientInfo(
                 new InetSocketAddress(CLIENT_HOST, opened.clientPort()),
                 ListenerEndpoint.atPort(9092),
@@ -145,6 +150,11 @@ final class ReplayedConnection implements ClientConnection {
         }
     }
 
+    /** Ends a connection for which the proxy could not connect to the broker. */
+    void refuse() {
+        broker.ifPresent(known -> model.connectFailed(known, "Connection refused"));
+    }
+
     void close() {
         taps.values().forEach(Tap::release);
         filtered.values().forEach(response -> response.completeExceptionally(DisconnectException.INSTANCE));
@@ -174,6 +184,11 @@ final class ReplayedConnection implements ClientConnection {
     @Override
     public Client client() {
         return client;
+    }
+
+    @Override
+    public Optional<Broker> broker() {
+        return broker;
     }
 
     @Override

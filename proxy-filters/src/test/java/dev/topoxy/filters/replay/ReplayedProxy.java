@@ -180,6 +180,10 @@ final class ReplayedProxy {
             response(trip);
         }
 
+        void refuse() {
+            whenRunning(connection::refuse);
+        }
+
         void close() {
             whenRunning(connection::close);
         }

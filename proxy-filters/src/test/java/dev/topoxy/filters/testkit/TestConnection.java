@@ -1,5 +1,7 @@
 package dev.topoxy.filters.testkit;
 
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.log.ConnectionId;
@@ -26,6 +28,18 @@ public abstract class TestConnection implements ClientConnection {
 
     private final ConnectionId id = new ConnectionId("c" + connections.incrementAndGet());
 
+    private Optional<Broker> broker = Optional.of(brokerWithId(1));
+
+    /** Returns a broker of tests and replays, with an address such as {@code kafka-2:9092}. */
+    public static Broker brokerWithId(int id) {
+        return new Broker(id, new HostPort("kafka-" + id, 9092));
+    }
+
+    /** Makes the connection lead to another broker than 1. Call it before the first request. */
+    public final void leadTo(int nodeId) {
+        broker = Optional.of(brokerWithId(nodeId));
+    }
+
     abstract BrokerApis apis();
 
     final ByteBuf requestFrame(ApiMessage request, int version) {
@@ -51,6 +65,11 @@ public abstract class TestConnection implements ClientConnection {
     @Override
     public final ConnectionId id() {
         return id;
+    }
+
+    @Override
+    public final Optional<Broker> broker() {
+        return broker;
     }
 
     @Override
