@@ -233,7 +233,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         return Feature.inOrder(List.of(
                 descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
                 descriptions
-                        .<Feature>map(each -> new DeploymentFilters(deployments, each))
+                        .<Feature>map(each -> new DeploymentFilters(deployments, each, traffic::inputs))
                         .orElse(Feature.NONE),
                 descriptions.map(Feature.class::cast).orElse(Feature.NONE),
                 telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),

@@ -32,6 +32,7 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
     private final NativeSupport broker;
     private final ChangeReviewer reviewer;
     private final Admission admission;
+    private final RejectedJoins rejectedJoins;
     private final QuickStart quickStart;
 
     DeploymentFilter(
@@ -39,12 +40,14 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
             Instances instances,
             NativeSupport broker,
             ChangeReviewer reviewer,
-            Admission admission) {
+            Admission admission,
+            RejectedJoins rejectedJoins) {
         this.deployments = deployments;
         this.instances = instances;
         this.broker = broker;
         this.reviewer = reviewer;
         this.admission = admission;
+        this.rejectedJoins = rejectedJoins;
         this.quickStart = new QuickStart(deployments::nanoTime);
     }
 
@@ -73,33 +76,15 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         }
         return call.<StreamsGroupHeartbeatResponseData>proceed(request).thenCompose(response -> {
             if (isJoin) {
-                suggestSetting(request.groupId(), response);
+                rejectedJoins.log(
+                        request.groupId(),
+                        Objects.requireNonNull(request.topology()).subtopologies(),
+                        response);
             }
             return !isJoin && response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()
                     ? groupNotFound(request, response, call)
                     : CompletableFuture.completedFuture(response);
         });
-    }
-
-    /** Logs a rejection of a join that could have waited. */
-    private static void suggestSetting(String groupId, StreamsGroupHeartbeatResponseData response) {
-        if (JoinResult.hasOtherTopology(response)) {
-            log.warn(
-                    LogText.quoted(groupId),
-                    "The broker rejected a new version of application {}, because its topology changed. The instance"
-                            + " stops. To deploy changed topologies under the same application id, set {} to"
-                            + " allow-safe.",
-                    LogText.quoted(groupId),
-                    TopologyChangeSettings.CHANGES_NAME);
-        } else if (JoinResult.hasOtherType(response)) {
-            log.warn(
-                    LogText.quoted(groupId),
-                    "The broker rejected an instance of application {}, because its group uses another protocol. The"
-                            + " instance stops. To switch from the classic protocol in a rolling deployment, set {} to"
-                            + " allow-safe.",
-                    LogText.quoted(groupId),
-                    TopologyChangeSettings.CHANGES_NAME);
-        }
     }
 
     /** Returns whether this is the join of a new instance in a group whose versions are reviewed. */

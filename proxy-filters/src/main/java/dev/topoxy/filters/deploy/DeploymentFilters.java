@@ -5,6 +5,8 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Attaches deployments to the connections of one cluster. Its filters must come before those of topology descriptions,
@@ -15,8 +17,18 @@ public final class DeploymentFilters implements Feature {
     private final TopologyDescriptionFilters descriptions;
     private final ChangeReviewer reviewer;
     private final Admission admission;
+    private final RejectedJoins rejectedJoins;
 
-    public DeploymentFilters(RollingDeployments deployments, TopologyDescriptionFilters descriptions) {
+    /**
+     * Creates the feature.
+     *
+     * @param inputsOfGroup returns the topics that a group is known to read, without blocking
+     */
+    public DeploymentFilters(
+            RollingDeployments deployments,
+            TopologyDescriptionFilters descriptions,
+            Function<String, Set<String>> inputsOfGroup) {
+        this.rejectedJoins = new RejectedJoins(inputsOfGroup);
         this.deployments = deployments;
         this.descriptions = descriptions;
         this.reviewer = new ChangeReviewer(descriptions.service(), descriptions.groups());
@@ -31,7 +43,8 @@ public final class DeploymentFilters implements Feature {
                         descriptions.groups().instances(),
                         descriptions.nativeSupport(),
                         reviewer,
-                        admission),
+                        admission,
+                        rejectedJoins),
                 new ReviewFilter(deployments, descriptions, admission));
     }
 }

@@ -23,6 +23,7 @@ import dev.topoxy.filters.support.KafkaAccess;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** The filters for descriptions and deployments with their model, in the order that the program uses. */
@@ -59,7 +60,10 @@ public final class TestFilters implements Feature, AutoCloseable {
         descriptions = new TopologyDescriptionFilters(service, settings, groups, listener, share, nanoTime);
         deployments = new RollingDeployments(changes, share, nanoTime, clock);
         all = Feature.inOrder(List.of(
-                descriptions.restarts(), new DeploymentFilters(deployments, descriptions), descriptions, groups));
+                descriptions.restarts(),
+                new DeploymentFilters(deployments, descriptions, groupId -> Set.of()),
+                descriptions,
+                groups));
     }
 
     /** Starts the store or plugin that the settings name, and creates the filters for it. */
