@@ -184,7 +184,7 @@ groups:
       - alert: TopoxyApplicationDelayed
         expr: >-
           max by (cluster, group, kind) (topoxy:open{urgency="critical"})
-          or topoxy:unnamed_problems{kind!~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|restoring|deployment_.*"}
+          or topoxy:unnamed_problems{kind!~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|restoring|deployment_.*"}
           and topoxy:unnamed_problems offset 1m
         labels: {severity: critical}
         annotations:
@@ -196,7 +196,7 @@ groups:
       - alert: TopoxyApplicationProblem
         expr: >-
           max by (cluster, group, kind) (topoxy:open{urgency="warning"})
-          or topoxy:unnamed_problems{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks"}
+          or topoxy:unnamed_problems{kind=~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks"}
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -235,7 +235,7 @@ groups:
             or max by (cluster, group) (last_over_time(topoxy_application_lag_seconds[30m]))
             and on (cluster, group) ALERTS{alertname="TopoxyApplicationBehind", alertstate="firing"}) > 1800
           unless on (cluster, group) (topoxy:delayed or topoxy:held or topoxy:unproxied or topoxy_application_lag_normal
-            or topoxy:causes{kind=~"rebalance_loop|throttled|restore_stuck|hot_partition"})
+            or topoxy:causes{kind=~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition"})
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -1,7 +1,7 @@
 package dev.topoxy.jmh;
 
-import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Client;

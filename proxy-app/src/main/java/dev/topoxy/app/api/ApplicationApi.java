@@ -98,6 +98,9 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                 groups.isLoaded() && gaps.isEmpty(),
                 counts,
                 page,
+                cluster.sharedProblems().stream()
+                        .map(ApplicationList.Shared::of)
+                        .toList(),
                 cluster.rejectedClients().stream()
                         .map(ApplicationList.Rejected::of)
                         .toList(),

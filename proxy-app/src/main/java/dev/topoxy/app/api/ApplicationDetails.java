@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.Restore;
 import dev.topoxy.filters.application.TaskTime;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.description.store.DescriptionVersion;
-import dev.topoxy.filters.diagnosis.Problem;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
@@ -48,6 +48,9 @@ public record ApplicationDetails(
         @JsonInclude(Include.NON_EMPTY) List<TaskStreamTime> streamTimes,
         @Nullable String whyNoResults,
         List<MemberDetails> members,
+        @JsonInclude(Include.NON_EMPTY) List<ThreadEntry> threads,
+        @JsonInclude(Include.NON_EMPTY) List<BrokerEntry> brokers,
+        @JsonInclude(Include.NON_EMPTY) List<RestoreEntry> restores,
         List<RebalanceEntry> rebalances,
         @Nullable Instant nextProbe,
         @Nullable NewVersion deployment,
@@ -69,10 +72,13 @@ public record ApplicationDetails(
                 NodeLoad.all(application),
                 StoreSize.all(application),
                 names.map(UsedNames::stores).orElse(List.of()),
-                TaskState.all(application, cluster.problems(name)),
+                TaskState.all(application),
                 times.stream().map(TaskStreamTime::of).toList(),
                 TaskTime.whyNoResults(application, times).orElse(null),
                 MemberDetails.all(application),
+                application.activity().threads().stream().map(ThreadEntry::of).toList(),
+                application.activity().brokers().stream().map(BrokerEntry::of).toList(),
+                application.restores().all().stream().map(RestoreEntry::of).toList(),
                 application.membership().rebalances().stream()
                         .map(each -> RebalanceEntry.of(application, each))
                         .toList(),
@@ -142,13 +148,11 @@ public record ApplicationDetails(
             @Nullable Double progress,
             @Nullable Long dropped) {
 
-        static List<TaskState> all(Application application, List<Problem> problems) {
-            Map<String, Task> restoring = application.restoringTasks();
+        static List<TaskState> all(Application application) {
+            Map<String, List<Restore.Part>> restoring = application.restores().byTask();
             Map<String, String> states = new HashMap<>();
             restoring.keySet().forEach(task -> states.put(task, "restoring"));
-            problems.stream()
-                    .filter(problem -> problem.kind() == Problem.Kind.RESTORE_STUCK)
-                    .forEach(problem -> states.replace(problem.subject(), "stuck"));
+            application.restores().stuckTasks().forEach(task -> states.put(task, "stuck"));
             application.waitingTasks().forEach(task -> states.put(task, "stopped"));
             Map<String, Long> dropped = new HashMap<>();
             for (Task task : application.metrics().tasks()) {
@@ -156,24 +160,16 @@ public record ApplicationDetails(
             }
             List<TaskState> tasks = new ArrayList<>();
             application.activeTasks().forEach((id, member) -> {
-                Task restored = restoring.get(id);
+                List<Restore.Part> restored = restoring.get(id);
                 tasks.add(new TaskState(
                         id,
                         states.getOrDefault(id, "running"),
                         member.isEmpty() ? null : member,
-                        restored == null ? null : restored.restoreRemaining().orElse(0),
-                        restored == null ? null : progress(restored),
+                        restored == null ? null : Restore.remaining(restored),
+                        restored == null ? null : Restore.percent(restored) / 100.0,
                         dropped.get(id)));
             });
             return tasks;
-        }
-
-        /** Returns the restored part of a task. Rounds down, so that it is 1 only when nothing is left. */
-        private static @Nullable Double progress(Task task) {
-            double highest = task.restoreHighest().orElse(0);
-            return highest <= 0
-                    ? null
-                    : Math.floor(100 * (highest - task.restoreRemaining().orElse(0)) / highest) / 100;
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.cluster.Applications;
+import dev.topoxy.filters.cluster.SharedProblem;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.diagnosis.ErrorText;
 import dev.topoxy.filters.traffic.Failure;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param complete whether the description store has been read, and there are no shortages
  * @param counts number of applications with each status
+ * @param sharedProblems problems of the brokers or of Topoxy that lead in several applications, on any page
  * @param rejectedClients clients that the brokers keep out, and that are not known to be members
  * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
  */
@@ -30,6 +32,7 @@ public record ApplicationList(
         boolean complete,
         Map<String, Integer> counts,
         List<Item> applications,
+        @JsonInclude(Include.NON_EMPTY) List<Shared> sharedProblems,
         @JsonInclude(Include.NON_EMPTY) List<Rejected> rejectedClients,
         @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
 
@@ -45,6 +48,13 @@ public record ApplicationList(
                             .deployment()
                             .map(each -> NewVersion.of(cluster, each))
                             .orElse(null));
+        }
+    }
+
+    record Shared(String kind, String title, Instant since, List<String> applications) {
+
+        static Shared of(SharedProblem problem) {
+            return new Shared(Records.word(problem.kind()), problem.title(), problem.since(), problem.applications());
         }
     }
 

@@ -147,7 +147,7 @@ public record ApplicationSummary(
     static ApplicationSummary of(Applications cluster, Application application) {
         Set<String> tasks = application.activeTasks().keySet();
         Set<String> notRunning = new HashSet<>(application.waitingTasks());
-        notRunning.addAll(application.restoringTasks().keySet());
+        notRunning.addAll(application.restores().tasks());
         long running = tasks.stream().filter(task -> !notRunning.contains(task)).count();
         GroupOffsets offsets = application.offsets();
         Applications.Status status = cluster.status(application);

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the text of {@code topoxy explain}: the problems, the risks, the lag, and then the events. Times are in UTC. */
+/** Writes the text of {@code topoxy explain}: problems, risks, threads, lag, and then events. Times are in UTC. */
 final class Explanation {
 
     private static final int MAX_LISTED = 5;
@@ -70,6 +70,7 @@ final class Explanation {
             text.ignored(known.summary().ignoredProblems());
             text.risks(known);
             text.members(known.members());
+            ActivityText.write(known, text.lines);
             text.lag(known);
             text.streamTimes(known);
         });

@@ -1,5 +1,6 @@
 package dev.topoxy.app.metrics;
 
+import dev.topoxy.filters.activity.ThreadActivity;
 import dev.topoxy.filters.alert.ChatText;
 import dev.topoxy.filters.alert.PageLinks;
 import dev.topoxy.filters.application.GroupOffsets;
@@ -33,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  * Writes the live metrics of applications in the Prometheus text format. Values are summed over members and tasks, so
  * that a rebalance does not create new time series. Only stream time is by task. Writes one group at a time, so that the memory does not depend on
  * the number of groups. Exports only what clients have reported to this proxy, and the partitions that it answers for,
- * so that Prometheus can add up all proxies. Only problems and the status are those of whole applications.
+ * so that Prometheus can add up all proxies. Only problems, activities and the status are those of whole applications.
  */
 public final class PrometheusExport {
 
@@ -131,6 +132,14 @@ public final class PrometheusExport {
                                 .toList(),
                         state -> label("state", state),
                         state -> 1)),
+        ACTIVITY(
+                "activity_threads",
+                "Threads and consumers by what they do or wait for. Several proxies may export the same ones.",
+                Family::activities),
+        BROKER_RESPONSE(
+                "broker_response_seconds",
+                "Usual time that a broker takes to respond to an application, beyond the wait that a fetch asks for.",
+                Family::responseTimes),
         PROBLEM(
                 "problem_active",
                 "1 for each kind of problem that an application has. Several proxies may export the same one.",
@@ -189,6 +198,25 @@ public final class PrometheusExport {
             return values;
         }
 
+        private static Map<String, Double> activities(Applications cluster, String group) {
+            Map<String, Double> values = new TreeMap<>();
+            cluster.activity(group).threads().stream()
+                    .filter(ThreadActivity::connected)
+                    .flatMap(thread -> thread.now().stream())
+                    .forEach(span -> values.merge(label("activity", span.activity()), 1.0, Double::sum));
+            return values;
+        }
+
+        private static Map<String, Double> responseTimes(Applications cluster, String group) {
+            Map<String, Double> values = new TreeMap<>();
+            cluster.activity(group).brokers().stream()
+                    .filter(time -> time.responses() > 0)
+                    .forEach(time -> values.put(
+                            label("broker", String.valueOf(time.broker())),
+                            time.usual().toMillis() / MILLIS_PER_SECOND));
+            return values;
+        }
+
         private static Map<String, Double> problems(Applications cluster, String group) {
             List<Kind> kinds = cluster.exportedProblems(group);
             Map<String, Double> values = new TreeMap<>();
@@ -224,7 +252,7 @@ public final class PrometheusExport {
 
         /** Returns the groups that may have values. A viewer knows the status of those whose clients it never sees. */
         private Collection<String> groups(Applications cluster) {
-            if (this == STATUS || this == PROXY_START) {
+            if (this == STATUS || this == PROXY_START || this == ACTIVITY || this == BROKER_RESPONSE) {
                 return cluster.followedGroups();
             }
             Set<String> groups = new TreeSet<>(cluster.metrics().groupIdsForExport());

@@ -79,6 +79,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         public void connectFailed(Broker broker, String reason) {
             cluster.model.connectFailed(broker, reason);
         }
+
+        @Override
+        public void relayStalled(Duration length) {
+            cluster.model.relayStalled(length);
+        }
     }
 
     private final String name;

@@ -18,6 +18,7 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.GlobalTables;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.testkit.FreePorts;
@@ -50,6 +51,7 @@ class ApplicationApiTest {
     private final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
     private final HttpClient http = HttpClient.newHttpClient();
     private final ReportedMetrics metrics = new ReportedMetrics("shop");
+    private final GlobalTables tables = new GlobalTables();
     private final HeapShare share = AdminPorts.share();
     private Optional<AdminServer> server = Optional.empty();
     private volatile @Nullable Deployment deployment;
@@ -60,6 +62,7 @@ class ApplicationApiTest {
         GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)
+                .waits(tables)
                 .deployments(name -> Optional.ofNullable(deployment), name -> TopologyChanges.ALLOW_SAFE)
                 .start();
         AdminConfig config = new AdminConfig(
@@ -137,8 +140,8 @@ class ApplicationApiTest {
     }
 
     @Test
-    void a_task_is_completely_restored_only_when_no_records_are_left() throws Exception {
-        metrics.restore("0_1", 3, 1_000, ReportedMetrics.NOW);
+    void a_store_is_completely_restored_only_when_no_records_are_left() throws Exception {
+        tables.loading(997, 1_000, ReportedMetrics.NOW);
         assertThat(json(APPLICATIONS + "/shop").findValue("progress").asDouble())
                 .isEqualTo(0.99);
     }

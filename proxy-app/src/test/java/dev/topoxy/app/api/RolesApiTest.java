@@ -21,6 +21,8 @@ import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
+import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.telemetry.LiveMetrics;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.testkit.ReportedMetrics;
@@ -40,6 +42,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,7 +133,8 @@ class RolesApiTest extends AbstractApiTest {
                 flow.task(),
                 flow.records(),
                 flow.bytes()));
-        metrics.restore("0_1", 500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600));
+        metrics.processes.add(new StreamProcess(
+                "failed", ReportedMetrics.NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(1), Optional.empty()));
         return metrics;
     }
 

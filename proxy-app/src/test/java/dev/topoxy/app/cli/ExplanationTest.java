@@ -81,6 +81,36 @@ class ExplanationTest {
     }
 
     @Test
+    void threads_that_wait_come_first_with_their_broker_and_restores_have_their_time() throws IOException {
+        String text = explain("""
+                {'status':'warning',
+                 'threads':[
+                   {'instance':'shop-0','thread':'StreamThread-1','spans':[
+                     {'from':'1970-01-01T00:00:00Z','to':'1970-01-01T00:05:00Z','activity':'idle'}]},
+                   {'instance':'mailer','thread':'mailer','spans':[
+                     {'from':'1970-01-01T00:00:00Z','to':'1970-01-01T00:03:00Z','activity':'idle'},
+                     {'from':'1970-01-01T00:03:00Z','to':'1970-01-01T00:05:00Z','activity':'waiting_for_broker','broker':2}]}],
+                 'brokers':[{'broker':1,'address':'a:9092','responseMs':3,'overdueMs':2},
+                            {'broker':2,'address':'b:9092','overdueMs':120000}],
+                 'restores':[{'role':'active','instance':'shop-1','thread':2,'stores':['totals'],'remaining':900,
+                              'progress':0.25,'timeLeftMs':240000,'reason':'lost_state'}]}
+                """);
+
+        assertThat(text).contains("""
+                Restores
+                  shop-1, thread 2 (active): 25 % of totals, about 4 min left (lost state)
+
+                Threads
+                  mailer: waiting for broker 2 for 2 min. In all: 3 min idle, 2 min waiting for broker 2
+                  shop-0, StreamThread-1: idle for 5 min
+
+                Response times of the brokers
+                  2 (b:9092): not measured, one response is 2 min overdue
+                  1 (a:9092): 3 ms
+                """);
+    }
+
+    @Test
     void the_response_of_a_proxy_without_states_is_explained() throws IOException {
         String text = explain("""
                 {'status':'unknown','members':[{'member':'a','instance':'shop-0','state':'starting'}],

@@ -8,6 +8,7 @@ import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.GlobalTables;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,9 +32,9 @@ final class TroubledShop {
                 "failed", ReportedMetrics.NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(2), Optional.empty()));
         metrics.processes.add(new StreamProcess(
                 "hurt", ReportedMetrics.NOW, State.RUNNING, OptionalLong.of(0), OptionalLong.of(1), Optional.empty()));
-        metrics.restore("0_1", 500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600));
         StubbedModel.Running model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)
+                .waits(new GlobalTables().loading(500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600)))
                 .start();
         model.diagnose();
         return model.applications();

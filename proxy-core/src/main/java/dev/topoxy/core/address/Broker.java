@@ -8,9 +8,6 @@ package dev.topoxy.core.address;
  */
 public record Broker(int id, HostPort address) {
 
-    /** Returns a text such as {@code 2 (kafka-2:9092)}. */
-    @Override
-    public String toString() {
-        return id + " (" + address + ")";
-    }
+    /** The id of a bootstrap server, which may be any broker. */
+    public static final int BOOTSTRAP = -1;
 }

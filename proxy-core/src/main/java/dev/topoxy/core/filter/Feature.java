@@ -1,6 +1,7 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.address.Broker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,11 +26,15 @@ public interface Feature {
     default void clusterIdReported(String clusterId) {}
 
     /**
-     * Receives each failure to connect a client to a broker. Called on an event loop.
+     * Receives each failure to connect a client to a broker, or to get a first response. Called on an event loop.
      *
+     * @param broker has the id {@link Broker#BOOTSTRAP} if no bootstrap server could be reached
      * @param reason the error, such as "Connection refused"
      */
     default void connectFailed(Broker broker, String reason) {}
+
+    /** Receives the time for which an event loop could not do its work. Called on that event loop, afterwards. */
+    default void relayStalled(Duration length) {}
 
     /** Combines features. The first one is closest to the client, and the last one to the broker. */
     static Feature inOrder(List<Feature> features) {
@@ -56,6 +61,11 @@ public interface Feature {
             @Override
             public void connectFailed(Broker broker, String reason) {
                 features.forEach(feature -> feature.connectFailed(broker, reason));
+            }
+
+            @Override
+            public void relayStalled(Duration length) {
+                features.forEach(feature -> feature.relayStalled(length));
             }
         };
     }

@@ -19,4 +19,7 @@ public sealed interface Observer permits MessageObserver, FieldObserver, LoginOb
     default boolean isInterested() {
         return true;
     }
+
+    /** Called once, when the connection has ended. Requests without a response get none. */
+    default void connectionClosed() {}
 }

@@ -149,6 +149,17 @@ public final class Observers {
         }
     }
 
+    /** Tells the observers that the connection has ended. Never throws. */
+    public void connectionClosed() {
+        for (Observer observer : observers) {
+            try {
+                observer.connectionClosed();
+            } catch (RuntimeException e) {
+                failed(observer.apiKey(), e);
+            }
+        }
+    }
+
     /** Shows the observers an exchange between the last filter and the broker. Never throws. */
     void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
         List<Observer> interested = interestedIn(api);

@@ -10,6 +10,7 @@ public enum HeapPart {
     TOPIC_NAMES("traffic", 25),
     OPEN_TRANSACTIONS("traffic", 15),
     UNKNOWN_CLIENTS("traffic", 12),
+    RESTORES("traffic", 25, Loss.OWN_GROUPS, "Restores may go unnoticed"),
 
     OFFSETS("groups", 10, Loss.EVIDENCE, "Commits and lag may be missing"),
     PENDING_COMMITS("offsets", 25, Loss.EVIDENCE, "Commits in transactions may be missing"),
@@ -32,6 +33,8 @@ public enum HeapPart {
     CHECKPOINT_INDEX("store", 6),
 
     OTLP_QUEUE("telemetry", 12),
+    ACTIVITY("telemetry", 25, Loss.OWN_GROUPS, "The activity of some threads is unknown"),
+    LOST_CONNECTIONS("activity", 20),
 
     CLIENT_SETTINGS("risks", 30, Loss.OWN_GROUPS, "Risks in the settings of clients may be missing"),
 

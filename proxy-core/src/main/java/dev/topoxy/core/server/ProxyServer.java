@@ -73,6 +73,11 @@ public final class ProxyServer implements AutoCloseable {
         brokerConnections = transport.brokerConnections(relay.tcp(), relay.connectTimeout());
         quota = new ConnectionQuota(relay.limits());
         aggregationBudget = new AggregationBudget(relay.limits().queuedMaxRequestBytes());
+        eventLoops.forEach(loop -> StallDetector.watch(loop, this::stalled));
+    }
+
+    private void stalled(Duration length) {
+        open.forEach(cluster -> cluster.settings().features().relayStalled(length));
     }
 
     /**

@@ -48,6 +48,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
             // Another broker would tell the client to start again from its bootstrap servers (KIP-1242).
             request.setClusterId(null).setNodeId(-1);
         }
+        relay.askedForApiVersions();
         return call.<ApiVersionsResponseData>sendToBroker(request, call.version())
                 .thenApply(this::adjust);
     }

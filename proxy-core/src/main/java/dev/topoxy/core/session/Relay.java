@@ -72,6 +72,7 @@ final class Relay {
     private int filteredSinceRead;
     private long bytesFromClient;
     private long bytesFromBroker;
+    private boolean askedForApiVersions;
     private boolean clientEnded;
     private boolean brokerOutputEnded;
     private @Nullable CloseReason brokerFailure;
@@ -338,6 +339,15 @@ final class Relay {
         return requests.decoder.hasDecodedFrame();
     }
 
+    /** Returns whether the broker has sent nothing, although it has got a valid request that every broker answers. */
+    boolean awaitsApiVersions() {
+        return bytesFromBroker == 0 && askedForApiVersions;
+    }
+
+    void askedForApiVersions() {
+        askedForApiVersions = true;
+    }
+
     Progress progress() {
         return new Progress(
                 bytesFromBroker, responses.heldBytes() + UnsentData.bytes(client) + UnsentData.bytes(broker.channel()));
@@ -399,6 +409,9 @@ final class Relay {
         closing = null;
         responses.release();
         broker.release();
+        if (filters != null) {
+            filters.observers().connectionClosed();
+        }
     }
 
     /** Called after the bytes of one read event have been processed. */

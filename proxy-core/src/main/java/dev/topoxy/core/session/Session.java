@@ -17,6 +17,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -140,24 +141,29 @@ public final class Session {
             return;
         }
         long start = System.nanoTime();
-        Optional<Broker> wanted = settings.addresses().brokerAt(clientInfo.endpoint());
+        List<HostPort> candidates = settings.addresses().candidates(clientInfo.endpoint());
         CompletableFuture<BrokerConnection> connecting = settings.connector()
-                .connect(
-                        client.eventLoop(),
-                        settings.addresses().candidates(clientInfo.endpoint()),
-                        clientInfo.address(),
-                        (InetSocketAddress) client.localAddress());
+                .connect(client.eventLoop(), candidates, clientInfo.address(), (InetSocketAddress)
+                        client.localAddress());
         enter(new Phase.Connecting(connecting));
         var unused = connecting.whenComplete((broker, failure) -> {
             if (failure == null) {
                 connected(broker, System.nanoTime() - start);
             } else {
                 if (failure instanceof UnreachableException unreachable) {
-                    wanted.ifPresent(known -> settings.features().connectFailed(known, unreachable.lastReason()));
+                    connectFailed(candidates.get(0), unreachable.lastReason());
                 }
                 close(new CloseReason(CloseReason.Kind.BROKER_UNREACHABLE, String.valueOf(failure.getMessage())));
             }
         });
+    }
+
+    private void connectFailed(HostPort address, String reason) {
+        Broker broker = settings.addresses()
+                .brokerAt(clientInfo.endpoint())
+                .filter(known -> known.address().sameAs(address))
+                .orElseGet(() -> new Broker(Broker.BOOTSTRAP, address));
+        settings.features().connectFailed(broker, reason);
     }
 
     private void connected(BrokerConnection broker, long nanos) {
@@ -259,6 +265,9 @@ public final class Session {
             summary.warn(reason.kind().causedByClient() ? clientErrors : warnings);
         }
         summary.log(log);
+        if (relay != null && relay.awaitsApiVersions()) {
+            summary.whyUnanswered().ifPresent(why -> connectFailed(relay.brokerAddress(), why));
+        }
         settings.listener().connectionClosed(reason.kind());
     }
 

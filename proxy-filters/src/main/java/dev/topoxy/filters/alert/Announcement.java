@@ -40,9 +40,8 @@ public record Announcement(Event event, Instant time, List<Incident> incidents) 
             return problem.kind();
         }
 
-        /** Returns whether the brokers are the cause, so that other applications probably have the same one. */
         boolean isOutage() {
-            return kind() == Kind.BROKER_UNAVAILABLE;
+            return kind().isExternal();
         }
     }
 }

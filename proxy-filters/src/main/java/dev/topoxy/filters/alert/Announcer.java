@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>Only warnings and critical problems count. A problem has only ended when its application is known to be healthy.
  *   <li>A change is announced when it has lasted, together with the changes of the same kind in other applications.
- *   <li>The applications that an outage of brokers hits share one start and one end.
+ *   <li>The applications that an outage or a delay of brokers or of Topoxy hits share one start and one end.
  *   <li>A problem that is older than this object is never announced as started.
  * </ol>
  */
@@ -166,10 +166,14 @@ public final class Announcer {
         Incident known = told.get().incident;
         if (incident.isOutage()) {
             // Its partitions and errors change while brokers come and go.
-            return known.isOutage() ? Optional.empty() : Optional.of(Event.STARTED);
+            return isCoveredBy(incident, known) ? Optional.empty() : Optional.of(Event.STARTED);
         }
         boolean isSame = incident.kind() == known.kind() && problems.stream().anyMatch(known.problem()::isSameAs);
         return isSame && !isWorse(incident, known) ? Optional.empty() : Optional.of(Event.CHANGED);
+    }
+
+    private static boolean isCoveredBy(Incident outage, Incident known) {
+        return outage.kind() == known.kind() && !isWorse(outage, known);
     }
 
     private static boolean isWorse(Incident incident, Incident known) {
@@ -181,6 +185,7 @@ public final class Announcer {
         Change first = changes.get(0);
         if (first.event == Event.STARTED && first.incident.isOutage()) {
             Optional<Told> outage = outages()
+                    .filter(told -> changes.stream().allMatch(change -> isCoveredBy(change.incident, told.incident)))
                     .filter(told -> !Patience.SAME_OUTAGE.isOverAfter(since(told.nanos)))
                     .findAny();
             if (outage.isPresent()) {

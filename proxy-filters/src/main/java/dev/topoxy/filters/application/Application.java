@@ -1,6 +1,7 @@
 package dev.topoxy.filters.application;
 
 import dev.topoxy.filters.activity.GroupActivity;
+import dev.topoxy.filters.broker.Obstacles;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.fleet.ObservedPeriod;
@@ -16,7 +17,6 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.diff.Rejection;
@@ -53,7 +53,9 @@ import java.util.stream.Stream;
  * @param offsets progress in the partitions that it reads
  * @param ledger how far it has got in its inputs and changelogs, and where that has broken
  * @param activity what its threads do or wait for
+ * @param restores the stores that it brings up to date
  * @param errors what brokers have told its clients
+ * @param obstacles what keeps it from its brokers
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
  * @param norm what its operator has declared normal
  */
@@ -72,7 +74,9 @@ public record Application(
         MemberHistory memberHistory,
         TopicUse topicUse,
         GroupActivity activity,
+        Restores restores,
         GroupErrors errors,
+        Obstacles obstacles,
         Optional<DiscoveredGroup> discovered,
         Norm norm) {
 
@@ -258,13 +262,6 @@ public record Application(
                 .filter(interruption -> interruption.to().isEmpty());
     }
 
-    /** Returns the tasks that restore their state, by id. */
-    public Map<String, Task> restoringTasks() {
-        return metrics().tasks().stream()
-                .filter(task -> task.restoreRemaining().orElse(0) > 0)
-                .collect(Collectors.toMap(Task::task, task -> task, (one, other) -> one));
-    }
-
     /**
      * Returns the number of application instances that this proxy sees, including silent ones. Plain consumers are counted separately, because
      * their default client ids are the same in each process.
@@ -363,7 +360,9 @@ public record Application(
         private MemberHistory memberHistory = MemberHistory.NONE;
         private TopicUse topicUse = TopicUse.NONE;
         private GroupActivity activity = GroupActivity.NONE;
+        private Restores restores = Restores.NONE;
         private GroupErrors errors = GroupErrors.NONE;
+        private Obstacles obstacles = Obstacles.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
         private Norm norm = Norm.NONE;
 
@@ -428,8 +427,18 @@ public record Application(
             return this;
         }
 
+        public Builder restores(Restores restores) {
+            this.restores = restores;
+            return this;
+        }
+
         public Builder errors(GroupErrors errors) {
             this.errors = errors;
+            return this;
+        }
+
+        public Builder obstacles(Obstacles obstacles) {
+            this.obstacles = obstacles;
             return this;
         }
 
@@ -458,7 +467,9 @@ public record Application(
                     memberHistory,
                     topicUse,
                     activity,
+                    restores,
                     errors,
+                    obstacles,
                     discovered,
                     norm);
         }

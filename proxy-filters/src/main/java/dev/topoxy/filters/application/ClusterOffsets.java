@@ -116,6 +116,11 @@ public final class ClusterOffsets {
         return judge(known, polled.orElseGet(() -> sources(known.name()).merged()));
     }
 
+    /** Returns what all proxies have seen of the partitions of a group. */
+    public List<PartitionFacts> facts(String group) {
+        return sources(group).merged().partitions();
+    }
+
     /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
     public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
         Uptime now = new Uptime(0, known.time());

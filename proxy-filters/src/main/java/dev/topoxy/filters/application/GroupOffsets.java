@@ -223,6 +223,11 @@ public record GroupOffsets(
         return isKnown(each -> each.state() == PartitionState.CURRENT || each.state() == PartitionState.BEHIND);
     }
 
+    /** Returns the time without a commit after which a member that has records is blocked. */
+    public Duration blockedAfter() {
+        return Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2));
+    }
+
     /** Returns whether all partitions are current, catch up, or have their normal delay. */
     public boolean isKeepingUp(Instant now) {
         Map<Optional<String>, List<PartitionOffsets>> byMember =
@@ -232,7 +237,7 @@ public record GroupOffsets(
 
     /** A member may work off one partition after another, so its partitions only count together. */
     private boolean catchUp(List<PartitionOffsets> ofMember, Instant now) {
-        Instant recently = now.minus(Patience.BLOCKED.orLonger(commitInterval.multipliedBy(2)));
+        Instant recently = now.minus(blockedAfter());
         boolean areMeasured = ofMember.stream()
                 .allMatch(each -> each.state() == PartitionState.CURRENT
                         || each.trend().isPresent()

@@ -7,7 +7,6 @@ import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.PartitionFacts.Request;
 import dev.topoxy.filters.offset.Uptime;
-import dev.topoxy.filters.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,8 +23,7 @@ final class GroupSituation {
     private final boolean hasHadMembers;
     private final boolean commits;
     private final Set<MemberState> memberStates;
-    private final Set<String> restoringTasks;
-    private final Set<Integer> restoringNumbers;
+    private final List<Restore> restores;
 
     /**
      * Creates the situation.
@@ -50,11 +48,7 @@ final class GroupSituation {
                 || members.stream().anyMatch(member -> member.tasks().isPresent())
                 || application.membership().kind().equals(Optional.of(GroupKind.STREAMS));
         memberStates = members.stream().map(application::stateOf).collect(Collectors.toSet());
-        restoringTasks = application.restoringTasks().keySet();
-        restoringNumbers = application.topicUse().restores().stream()
-                .filter(restore -> restore.remaining() > 0)
-                .map(TopicUse.Restore::partition)
-                .collect(Collectors.toSet());
+        restores = application.restores().of(Restore.Role.ACTIVE);
     }
 
     /** Returns this situation for a group that commits, although no fact shows that. */
@@ -118,18 +112,20 @@ final class GroupSituation {
         return memberStates.contains(MemberState.JOINING);
     }
 
-    /** Returns whether clients report that the task of a partition restores its state. */
-    boolean reportsRestore(PartitionFacts partition) {
-        return !restoringTasks.isEmpty()
-                && application
-                        .taskOf(partition.topic(), partition.partition())
-                        .filter(restoringTasks::contains)
-                        .isPresent();
+    /** Returns whether a member processes none of its tasks, because it restores one of them. */
+    boolean isHeldUpByRestore(Optional<String> member) {
+        return restores.stream()
+                .anyMatch(restore -> restore.blocksThread() && restore.member().equals(member));
     }
 
-    /** Returns whether a changelog with the number of a partition is being read, for an active task or a standby. */
-    boolean readsChangelogOf(PartitionFacts partition) {
-        return restoringNumbers.contains(partition.partition());
+    /** Returns since when a changelog with the number of a partition is being read for an active task of its member. */
+    Optional<Instant> restoreOf(PartitionFacts partition, Optional<String> member) {
+        return restores.stream()
+                .filter(restore -> member.isEmpty() || restore.member().equals(member))
+                .filter(restore ->
+                        restore.unfinished().stream().anyMatch(part -> part.partition() == partition.partition()))
+                .map(Restore::since)
+                .findFirst();
     }
 
     /** Returns the last commit that a reader of the partition has sent through a proxy. Tools send no member id. */

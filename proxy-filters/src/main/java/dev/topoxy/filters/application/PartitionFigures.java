@@ -5,6 +5,7 @@ import dev.topoxy.filters.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.application.PartitionProgress.Condition;
 import dev.topoxy.filters.application.PartitionProgress.Move;
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.offset.OffsetCurve;
 import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.Uptime;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Predicate;
 
 /** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
 final class PartitionFigures {
@@ -127,8 +129,14 @@ final class PartitionFigures {
     }
 
     boolean isRestoring() {
-        boolean isUnread = facts.fetch().isEmpty() || !hasBegunToRead();
-        return group.reportsRestore(facts) || (group.hasLiveMembers() && isUnread && group.readsChangelogOf(facts));
+        Optional<String> member = partition.member().map(Member::id);
+        // The last fetch of an earlier run may be seen with the first one of the restore, as after a pause.
+        Predicate<Instant> isReadSince = start -> hasBegunToRead()
+                && facts.fetch()
+                        .filter(fetch -> fetch.at().isAfter(start.plus(PartitionFacts.SAME_TIME)))
+                        .isPresent();
+        return group.isHeldUpByRestore(member)
+                || group.restoreOf(facts, member).filter(isReadSince.negate()).isPresent();
     }
 
     /** Some consumers leave their last records uncommitted until more arrive. */

@@ -54,6 +54,14 @@ public enum Patience {
             InstanceHeartbeats.STEADY, "An error is over if an instance has joined after it, and has run this long."),
     TAKEOVER(Duration.ofSeconds(90), "An error is over if an instance keeps running this long after it."),
 
+    // Brokers.
+    RESPONSE(
+            Duration.ofSeconds(1),
+            "A broker is slow if its responses take this long, beyond the wait that a fetch asks for."),
+    HELD_UP(
+            Duration.ofSeconds(15),
+            "A slow broker, or Topoxy's repeated stalls, are a problem if they cost a thread this much of a minute."),
+
     // Repetitions.
     SAME_ROUND(Duration.ofSeconds(10), "Events within this time are one round of a loop."),
     NEXT_ROUND(Duration.ofMinutes(2), "Rounds that are further apart do not start a loop."),

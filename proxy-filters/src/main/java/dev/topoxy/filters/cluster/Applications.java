@@ -1,6 +1,7 @@
 package dev.topoxy.filters.cluster;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.activity.GroupActivity;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.diagnosis.Diagnosis;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -209,6 +212,19 @@ public final class Applications {
     /** Returns the problems of an application, the leading one first. They name no hidden application. */
     public List<Problem> problems(String name) {
         return restricted(ifVisible(name, () -> problems.reported(name), List.of()));
+    }
+
+    /** Returns the problems of the brokers or of Topoxy that lead in several of these applications. */
+    public List<SharedProblem> sharedProblems() {
+        SortedMap<String, Problem> leading = new TreeMap<>();
+        problems.applications()
+                .forEach(name -> problems(name).stream().findFirst().ifPresent(first -> leading.put(name, first)));
+        return SharedProblem.among(leading);
+    }
+
+    /** Returns what the threads of an application have done up to its last diagnosis. */
+    public GroupActivity activity(String name) {
+        return ifVisible(name, () -> snapshots.activity(name), GroupActivity.NONE);
     }
 
     /** Returns the problems that the operator has declared normal. They do not count for the status or for metrics. */

@@ -18,6 +18,7 @@ import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.description.store.kafka.FleetTransport;
+import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.discovery.DiscoveredGroups;
 import dev.topoxy.filters.discovery.Discovery;
 import dev.topoxy.filters.fleet.Fleet;
@@ -39,6 +40,7 @@ import dev.topoxy.filters.traffic.Traffic;
 import dev.topoxy.filters.version.GroupCatalog;
 import dev.topoxy.filters.version.TopologyVersions;
 import dev.topoxy.filters.version.TopologyWatcher;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,6 +73,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final Snapshots snapshots;
     private final Diagnostician diagnostician;
     private final TaskQueue diagnoses;
+    private final TaskQueue brokerChecks;
 
     private ModelSettings settings = ALL_OFF;
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
@@ -110,7 +113,9 @@ public final class ClusterModel implements Feature, AutoCloseable {
         groups.subscribe(topologies::record);
         deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
         ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
+        Waits waits = new Waits(setup, traffic, fleet, checkpoints, clock);
         observers = Feature.inOrder(List.of(
+                waits.observers(),
                 groups,
                 new ClassicGroups(groups, share),
                 new ConsumerGroups(groups, traffic.names()::nameOf),
@@ -121,8 +126,10 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 newSources(),
                 fleet,
                 seen,
+                waits,
                 new ClusterOffsets(offsets, fleet, seen, setup.mode(), share, clock),
                 share,
+                setup.telemetryShare(),
                 clock);
         if (!setup.hasReaders() || setup.ownApplicationsOnly()) {
             snapshots.offsets().doNotListGroups();
@@ -133,7 +140,17 @@ public final class ClusterModel implements Feature, AutoCloseable {
         snapshots.offsets().ledgers().keepIn(checkpoints);
         diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
-        diagnoses.repeat(() -> Application.INTERVAL, diagnostician::tick);
+        diagnoses.repeat(() -> Application.INTERVAL, () -> {
+            waits.sample();
+            diagnostician.tick();
+        });
+        brokerChecks = runner.newQueue("brokers-" + setup.cluster());
+        brokerChecks.repeat(() -> Application.INTERVAL, () -> {
+            // An application that has died of an outage no longer asks which brokers run.
+            if (diagnostician.problems().counts(any -> true).containsKey(Kind.BROKER_UNAVAILABLE)) {
+                waits.lookForReturn(queries);
+            }
+        });
     }
 
     /** Applies settings. Connections that are open keep their filters and observers. */
@@ -290,6 +307,11 @@ public final class ClusterModel implements Feature, AutoCloseable {
         features.connectFailed(broker, reason);
     }
 
+    @Override
+    public void relayStalled(Duration length) {
+        features.relayStalled(length);
+    }
+
     /** Returns the applications that readers may see, or empty for a plain relay. */
     public Optional<Applications> applications() {
         return applications;
@@ -303,6 +325,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     @Override
     public void close() {
         diagnoses.close();
+        brokerChecks.close();
         diagnostician.close();
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();

@@ -7,7 +7,6 @@ import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.diagnosis.Diagnosis;
 import dev.topoxy.filters.diagnosis.Lineage;
 import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Rebalance.Reason;
@@ -148,14 +147,10 @@ final class Diagnostician {
         problems.update(application, found, lineage);
         timelines.record(
                 application, problems.reported(name), snapshots.sources().catalog());
-        if (application.reported().isPresent()) {
-            Map<String, Reason> restoring = new HashMap<>();
-            application.restoringTasks().keySet().forEach(task -> restoring.put(task, Reason.RESTORING));
-            found.stream()
-                    .filter(problem -> problem.kind() == Kind.RESTORE_STUCK)
-                    .forEach(problem -> restoring.put(problem.subject(), Reason.STUCK));
-            fleet.groups().restoring(name, restoring);
-        }
+        Map<String, Reason> restoring = new HashMap<>();
+        application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
+        application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
+        fleet.groups().restoring(name, restoring);
     }
 
     private Set<String> changelogsThatKeepTooLittle(Application application) {

@@ -2,17 +2,23 @@ package dev.topoxy.filters.cluster;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.activity.GroupActivity;
+import dev.topoxy.filters.application.ActivityLog;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.LagHistories;
 import dev.topoxy.filters.application.Ledger;
 import dev.topoxy.filters.application.MemberLog;
+import dev.topoxy.filters.application.RestoreAssessment;
+import dev.topoxy.filters.application.Restores;
 import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.application.WaitSource;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.offset.GroupFacts;
+import dev.topoxy.filters.restore.ChangelogReader;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.traffic.RejectedClient;
@@ -23,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Knows which applications exist, and collects the facts about one in an {@link Application}. They come from the proxies,
@@ -32,9 +39,11 @@ final class Snapshots {
 
     private final Fleet fleet;
     private final TrafficSource traffic;
+    private final WaitSource waits;
     private final ClusterOffsets offsets;
     private final MemberLog memberLog;
     private final LagHistories lags;
+    private final ActivityLog activity;
     private final HeapShare share;
     private final ModelClock clock;
     private volatile ApplicationSources sources;
@@ -44,17 +53,21 @@ final class Snapshots {
             ApplicationSources sources,
             Fleet fleet,
             TrafficSource traffic,
+            WaitSource waits,
             ClusterOffsets offsets,
             HeapShare share,
+            HeapShare telemetryShare,
             ModelClock clock) {
         this.sources = sources;
         this.fleet = fleet;
         this.traffic = traffic;
+        this.waits = waits;
         this.offsets = offsets;
         this.share = share;
         this.clock = clock;
         memberLog = new MemberLog(fleet, share, clock);
         lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
+        activity = new ActivityLog(telemetryShare.part(HeapPart.ACTIVITY), clock::nanoTime);
     }
 
     ApplicationSources sources() {
@@ -79,6 +92,10 @@ final class Snapshots {
         return offsets;
     }
 
+    GroupActivity activity(String name) {
+        return activity.of(name);
+    }
+
     List<RejectedClient> rejectedClients() {
         return traffic.rejectedClients();
     }
@@ -88,6 +105,7 @@ final class Snapshots {
         Set<String> names = new HashSet<>(sources.metrics().groupIds());
         names.addAll(fleet.groupIds());
         names.addAll(offsets.groupIds());
+        names.addAll(waits.loadingGroupIds());
         names.addAll(sources.discovered().ids());
         return names;
     }
@@ -125,6 +143,7 @@ final class Snapshots {
                         .filter(application -> application.reported().isPresent()
                                 || !application.membership().equals(Membership.NONE)
                                 || !application.offsets().partitions().isEmpty()
+                                || !application.restores().equals(Restores.NONE)
                                 || alsoListed.contains(name)
                                 || sources.catalog().group(name).isPresent());
     }
@@ -140,6 +159,7 @@ final class Snapshots {
     private boolean isDeleted(String name) {
         return offsets.isDeleted(name)
                 && fleet.membership(name).members().isEmpty()
+                && waits.readers(name).readers().stream().noneMatch(ChangelogReader::isOpen)
                 && sources.discovered().find(name).isEmpty();
     }
 
@@ -171,20 +191,23 @@ final class Snapshots {
 
     /** Returns a snapshot, which is empty if nothing is known. Changes nothing. */
     Application of(String name) {
-        return take(name, offsets::find);
+        return take(name, offsets::find, known -> activity.of(name));
     }
 
     /** Adds the present to the past of an application, and returns a snapshot. */
     Application advance(String name) {
         memberLog.update(name);
         traffic.learnMembers(name);
-        Application application = take(name, offsets::update);
+        Application application = take(name, offsets::update, known -> activity.update(known, waits.waits(name)));
         lags.record(application);
         return application;
     }
 
-    /** Takes a snapshot. The states of partitions come last, because they depend on the other facts. */
-    private Application take(String name, BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions) {
+    /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
+    private Application take(
+            String name,
+            BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions,
+            Function<Application, GroupActivity> threads) {
         ApplicationSources from = sources;
         Optional<MetricsHistory> reported = from.metrics().history(name);
         Optional<DiscoveredGroup> discovered = from.discovered().find(name);
@@ -200,13 +223,15 @@ final class Snapshots {
                 .memberHistory(memberLog.of(name))
                 .topicUse(traffic.topicUse(name))
                 .errors(traffic.errors(name))
+                .obstacles(waits.obstacles(name))
                 .discovered(discovered)
                 .norm(from.norms().of(name));
+        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), () -> offsets.facts(name)));
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 
-        return builder.offsets(partitions.apply(known, polled))
-                .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY))
-                .build();
+        builder.offsets(partitions.apply(known, polled))
+                .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY));
+        return builder.activity(threads.apply(builder.build())).build();
     }
 }

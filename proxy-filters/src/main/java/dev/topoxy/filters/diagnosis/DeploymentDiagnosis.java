@@ -2,8 +2,10 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.topology.diff.Rule;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,10 +16,27 @@ final class DeploymentDiagnosis {
 
     static List<Problem> of(Application application) {
         return application.deployment().stream()
-                .map(deployment -> deployment.state() == Deployment.State.WAITING
-                        ? waiting(application, deployment)
-                        : refused(application, deployment))
+                .map(deployment -> {
+                    Problem problem = deployment.state() == Deployment.State.WAITING
+                            ? waiting(application, deployment)
+                            : refused(application, deployment);
+                    return dropsAllInputs(application, deployment)
+                            ? problem.adding("The two have no input in common. " + Advice.SHARED_ID)
+                            : problem;
+                })
                 .toList();
+    }
+
+    private static boolean dropsAllInputs(Application application, Deployment deployment) {
+        List<String> dropped = deployment.consequences().stream()
+                .filter(each -> each.rule().equals(Optional.of(Rule.INPUT_REMOVED)))
+                .flatMap(each -> each.topics().stream())
+                .toList();
+        List<String> inputs = application.offsets().partitions().stream()
+                .map(PartitionOffsets::topic)
+                .filter(topic -> !application.isInternal(topic))
+                .toList();
+        return !inputs.isEmpty() && dropped.containsAll(inputs);
     }
 
     private static Problem refused(Application application, Deployment deployment) {

@@ -27,6 +27,7 @@ public final class Diagnosis {
             TransactionDiagnosis::of,
             // Records wait.
             LagDiagnosis::of,
+            RestoreDiagnosis::of,
             // Records are lost, or count twice.
             LossDiagnosis::of,
             StreamTimeDiagnosis::of,
@@ -40,8 +41,10 @@ public final class Diagnosis {
             DeploymentDiagnosis::of);
 
     /** Rules that conclude from missing members, which is only valid if this proxy has forgotten none. */
-    private static final List<Rule> MEMBER_RULES =
-            List.of(RestartDiagnosis::of, StopDiagnosis::of, MembershipDiagnosis::of);
+    private static final List<Rule> MEMBER_RULES = List.of(
+            application -> RestoreDiagnosis.withRestarts(application, RestartDiagnosis.of(application)),
+            StopDiagnosis::of,
+            MembershipDiagnosis::of);
 
     private Diagnosis() {}
 
@@ -56,12 +59,12 @@ public final class Diagnosis {
         }
         if (!application.observed().isComplete()) {
             // All other rules conclude something from what has not happened.
-            return ErrorDiagnosis.of(application);
+            return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
         }
         List<Problem> found = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
                 .flatMap(rule -> rule.find(application).stream())
                 .toList();
-        return ErrorDiagnosis.withOutages(application, found);
+        return BrokerDiagnosis.withCauses(application, found);
     }
 
     /**

@@ -94,7 +94,8 @@ public final class ErrorCatalog {
                 "SASL_AUTHENTICATION_FAILED",
                 LOGIN_FAILED,
                 "User {login} cannot log in",
-                "Correct the credentials in `sasl.jaas.config`.");
+                "The credentials, such as those in `sasl.jaas.config`, are wrong or have expired, or the brokers"
+                        + " lack this user. The brokers' log says which.");
         fatal(
                 "UNSUPPORTED_SASL_MECHANISM ILLEGAL_SASL_STATE",
                 LOGIN_FAILED,
@@ -208,8 +209,8 @@ public final class ErrorCatalog {
                 "INCONSISTENT_GROUP_PROTOCOL GROUP_ID_NOT_FOUND",
                 REQUEST_REJECTED,
                 "Group {id} is in use with another protocol",
-                "Stop its other members, or use their `group.protocol` and assignor. Two applications must not share"
-                        + " an id.");
+                "Look at its members. If they belong to another application, use another id. Otherwise"
+                        + " use their `group.protocol` and assignor.");
         fatal(
                 "INVALID_GROUP_ID",
                 REQUEST_REJECTED,
@@ -240,7 +241,8 @@ public final class ErrorCatalog {
                 "STREAMS_INVALID_TOPOLOGY_EPOCH STREAMS_TOPOLOGY_FENCED",
                 REQUEST_REJECTED,
                 "Group {id} has another version of the topology",
-                "Run that version, or turn on `topology.changes` in Topoxy.");
+                "If this is another application, give it its own `application.id`. If it is a new version,"
+                        + " turn on `topology.changes` in Topoxy.");
         fatal(
                 "OFFSET_METADATA_TOO_LARGE INVALID_COMMIT_OFFSET_SIZE",
                 REQUEST_REJECTED,
@@ -269,8 +271,8 @@ public final class ErrorCatalog {
                 "PRODUCER_FENCED INVALID_PRODUCER_EPOCH",
                 FENCED,
                 "The producer keeps being fenced",
-                "Another producer may use {id}: give each instance its own `state.dir`. Otherwise raise"
-                        + " `transaction.timeout.ms`.");
+                "If the brokers log rollbacks of {id} after a timeout, its transactions exceed `transaction.timeout.ms`."
+                        + " Otherwise another producer uses that id, as when two instances have copies of one `state.dir`.");
         repeated(
                 "INVALID_TXN_STATE TRANSACTION_ABORTABLE INVALID_PRODUCER_ID_MAPPING",
                 TRANSACTION_LOOP,
@@ -281,14 +283,14 @@ public final class ErrorCatalog {
                 Patience.OUTAGE,
                 OPEN_TRANSACTION,
                 "An open transaction holds the offset of {partition}",
-                "It ends after its producer's `transaction.timeout.ms`. Lower that, or abort it with"
-                        + " kafka-transactions.sh.");
+                "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, look for it with"
+                        + " `kafka-transactions.sh find-hanging`.");
         lasting(
                 "OUT_OF_ORDER_SEQUENCE_NUMBER UNKNOWN_PRODUCER_ID",
                 Patience.OUTAGE,
                 RECORD_REJECTED,
                 "The leader of {partition} has lost track of the producer",
-                "Look for an unclean leader election or a very short retention, and restart the application.");
+                "An unclean leader election has lost its writes, or the retention has deleted them. The leader's log says which.");
     }
 
     private static void brokers() {

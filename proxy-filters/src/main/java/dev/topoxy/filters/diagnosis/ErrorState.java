@@ -2,6 +2,7 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.broker.Obstacles;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
@@ -18,13 +19,13 @@ public enum ErrorState {
     RETRIED,
     /** It keeps the application from working. */
     HARMFUL,
-    /** The application has gone on running without it. That is never true while it is dead or restarts in a loop. */
+    /** The application has gone on running without it, or the brokers whose outage caused it are back. */
     OVER;
 
     private static final int REPETITIONS = 3;
 
     public static ErrorState of(Application application, Failure failure) {
-        if (hasRunSince(application, failure.last())) {
+        if (hasRunSince(application, failure.last()) || hasEndedWithOutage(application, failure)) {
             return OVER;
         }
         if (failure.operation() == Operation.ASSIGNMENT) {
@@ -45,6 +46,18 @@ public enum ErrorState {
         return application.errors().instances().stream()
                 .flatMap(instance -> instance.steady().stream())
                 .anyMatch(run -> run.from().isAfter(time) || Patience.TAKEOVER.hasPassed(time, run.to()));
+    }
+
+    /** A client that has given up during an outage, or hangs, never shows that its request would succeed now. */
+    private static boolean hasEndedWithOutage(Application application, Failure failure) {
+        Obstacles obstacles = application.obstacles();
+        return obstacles.lastReturn().filter(failure.first()::isBefore).isPresent()
+                && obstacles.outages().stream()
+                        .allMatch(later -> Patience.OUTAGE.hasPassed(failure.last(), later.since()))
+                && Patience.TRANSIENT.isOverAfter(application.observed().since(failure.last()))
+                && ErrorCatalog.find(failure.error())
+                        .filter(entry -> entry.kind() == Problem.Kind.BROKER_UNAVAILABLE)
+                        .isPresent();
     }
 
     private static ErrorState ofRetries(Failure failure, ErrorCatalog.Entry entry) {

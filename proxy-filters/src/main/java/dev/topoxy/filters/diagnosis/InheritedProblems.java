@@ -3,6 +3,7 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.broker.Obstacles;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
 import java.time.Duration;
@@ -94,6 +95,11 @@ record InheritedProblems(
         return problems.stream().anyMatch(problem -> problem.kind() == kind);
     }
 
+    private static boolean haveBrokersReturned(Problem problem, Obstacles obstacles) {
+        return obstacles.outages().isEmpty()
+                && obstacles.lastReturn().filter(problem.since()::isBefore).isPresent();
+    }
+
     /** The offsets show at once that records no longer wait. An error or a loop is only over if it does not come back. */
     private boolean isOver(Problem problem, Application application, List<Problem> found) {
         Instant now = application.time();
@@ -112,6 +118,7 @@ record InheritedProblems(
                     case STOPPED -> works || nothingWaits || application.hasLiveMembers() || offsets.runsElsewhere();
                     case FALLING_BEHIND -> works || has(found, Kind.STOPPED) || has(found, Kind.NO_PROGRESS);
                     case NO_PROGRESS, OPEN_TRANSACTION, RESTORING, RESTORE_STUCK -> works || has(found, Kind.STOPPED);
+                    case BROKER_UNAVAILABLE -> hasWorked || haveBrokersReturned(problem, application.obstacles());
                     default ->
                         problem.kind().isEvent()
                                 ? works || Patience.LOSS_SHOWN.hasPassed(problem.since(), now)

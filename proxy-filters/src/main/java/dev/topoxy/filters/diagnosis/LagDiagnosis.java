@@ -92,8 +92,8 @@ final class LagDiagnosis {
                                 id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
                                         + HumanReadable.duration(open.age()) + others(partitions) + ". "
                                         + waiting(lag(partitions))
-                                        + " behind it. Stop or fix its producer. The broker aborts it after that"
-                                        + " producer's transaction.timeout.ms.",
+                                        + " behind it. Its producer is slow, hangs or has died, which its log shows."
+                                        + " The broker aborts it after that producer's transaction.timeout.ms.",
                                 application.time().minus(open.age())),
                         first,
                         open.offset())
@@ -141,7 +141,8 @@ final class LagDiagnosis {
                                                         .toList())
                                                 + ". "
                                         : "")
-                                + "The others only take over after session.timeout.ms. Start the instance again, or remove its members from the group.",
+                                + Advice.forSilent(application, missed::containsKey)
+                                + " The others take over after session.timeout.ms, or when you remove its members from the group.",
                         since)
                 .inTopic(first.topic())
                 .inPartition(OptionalInt.of(first.partition()))
@@ -159,6 +160,7 @@ final class LagDiagnosis {
         }
         PartitionOffsets first = blocked.get(0);
         Blockage longest = first.blockage().orElseThrow();
+        Instant since = application.time().minus(longest.age());
         long records = blocked.stream()
                 .flatMap(each -> each.blockage().stream())
                 .mapToLong(Blockage::records)
@@ -180,10 +182,8 @@ final class LagDiagnosis {
                                 + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
                                 + (exact ? "" : "At least ") + waiting(records)
                                 + ". "
-                                + (application.hasLiveMembers()
-                                        ? "Take a thread dump: the application probably waits for another system."
-                                        : "Its consumers still fetch. If it commits at checkpoints, look why these fail."),
-                        application.time().minus(longest.age())),
+                                + Advice.forBlocked(application, first.member(), since),
+                        since),
                 first,
                 longest.offset()));
     }
@@ -250,17 +250,15 @@ final class LagDiagnosis {
         List<PartitionOffsets> ofMember =
                 inTopic.only(each -> each.member().equals(highest.member())).partitions();
         Optional<String> instance = highest.member().flatMap(application::instanceOf);
-        Function<String, Problem> problem = advice -> Problem.of(
-                        Kind.FALLING_BEHIND,
-                        "",
-                        topic + " is falling behind",
-                        text + advice,
-                        application.time().minus(trend.behind()))
-                .inTopic(topic);
+        Instant since = application.time().minus(trend.behind());
+        MainActivity activity = MainActivity.ofMember(application, highest.member(), since);
+        Function<String, Problem> problem =
+                advice -> Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text + advice, since)
+                        .inTopic(topic);
         if (total > 1 && highest.leastLag() >= NEARLY_ALL * records) {
             problems.add(locate(
-                    problem.apply(
-                            "Nearly all are in partition " + highest.partition() + ", so more instances do not help."),
+                    problem.apply("Nearly all are in partition " + highest.partition()
+                            + ", so more instances do not help. " + activity.whySlow("spread the keys more evenly")),
                     highest,
                     highest.backlog()
                             .map(Backlog::offset)
@@ -269,11 +267,24 @@ final class LagDiagnosis {
         } else if (instance.isPresent()
                 && ofMember.size() < inTopic.partitions().size()
                 && lag(ofMember) >= NEARLY_ALL * records) {
-            problems.add(problem.apply("Nearly all are at " + instance.get() + ". Check that instance.")
+            problems.add(problem.apply("Nearly all are at " + instance.get() + ". "
+                            + activity.whySlow("find out what sets this instance apart"))
                     .atMember(highest.member()));
         } else {
-            problems.add(problem.apply("Make the processing faster, or add threads or instances."));
+            problems.add(problem.apply(activity.whySlow(scaling(highest.member()))));
         }
+    }
+
+    /** A further thread only gets work if a member has more than one task or partition. */
+    private String scaling(Optional<String> member) {
+        long tasks = application.activeTasks().values().stream()
+                .filter(owner -> member.equals(Optional.of(owner)))
+                .count();
+        long partitions =
+                offsets.only(each -> each.member().equals(member)).partitions().size();
+        return (tasks > 0 ? tasks : partitions) > 1
+                ? "add threads or instances"
+                : "use a topic with more partitions, because a further instance would get none";
     }
 
     private Problem locate(Problem problem, PartitionOffsets partition, long offset) {

@@ -53,6 +53,18 @@ final class Loop {
         return new Loop(BACKOFF).follow(application, runs, Patience.SHORT_RUN, stall);
     }
 
+    /** Returns the latest series of attempts at a long job, oldest first. None of them has made progress. */
+    static Loop ofAttempts(List<Round> attempts) {
+        Loop loop = new Loop(BACKOFF);
+        for (Round attempt : attempts) {
+            if (loop.size() > 0 && Patience.SLOW_ROUND.hasPassed(loop.end(), attempt.start)) {
+                loop.rounds.clear();
+            }
+            loop.rounds.add(attempt);
+        }
+        return loop;
+    }
+
     /** Returns the rounds of sorted events. One outage causes several events, in several threads. */
     static List<Round> roundsOf(List<Instant> times) {
         List<Round> rounds = new ArrayList<>();

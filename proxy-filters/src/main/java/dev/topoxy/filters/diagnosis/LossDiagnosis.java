@@ -92,17 +92,15 @@ final class LossDiagnosis {
                     Kind.CHANGELOG_LOST,
                     records + " are missing from the store " + InternalTopics.store(application.name(), topic),
                     "of " + topic + " lost",
-                    reason()
-                            + " A store that is restored from it lacks their keys. Reset the application to build its"
-                            + " state from the input again.");
+                    reason() + " A store that is restored from it lacks their keys. " + Advice.RESET);
         } else if (first.effect() == Effect.REPEATED) {
             return problem(
                     Kind.RECORDS_REPEATED,
                     records + " of " + topic + " are processed a second time",
                     "repeats",
                     reason()
-                            + " Stores and outputs now count these records twice. Reset the application to build its"
-                            + " state again.");
+                            + " Stores and outputs now count these records twice."
+                            + (application.membership().isPlainConsumer() ? "" : " " + Advice.RESET));
         }
         OptionalLong kept = firstKept();
         return problem(
@@ -112,7 +110,7 @@ final class LossDiagnosis {
                 reason()
                         + (kept.isPresent()
                                 ? " The records from offset " + kept.getAsLong()
-                                        + " on still exist. Reset the offsets to" + " read them."
+                                        + " on still exist. Reset the offsets to read them, which also repeats all later records."
                                 : " Produce them again if you need them."));
     }
 

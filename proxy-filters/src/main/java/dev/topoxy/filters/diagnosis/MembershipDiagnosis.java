@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
 /** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
 final class MembershipDiagnosis {
 
+    private static final String UNEVEN = "No warm-up is under way that would move tasks. Compare the versions and racks"
+            + " of the instances. If they are alike, the assignor keeps tasks where their state is.";
+
     private final Application application;
     private final List<Problem> problems = new ArrayList<>();
 
@@ -137,7 +140,7 @@ final class MembershipDiagnosis {
                                 + HumanReadable.plural(removal.members().size(), "thread") + " of "
                                 + HumanReadable.names(removal.instances()) + " because heartbeats were missing."
                                 + effect
-                                + " Check whether the instance crashed or has lost its connection.",
+                                + " " + Advice.forSilent(application, removal.members()::contains),
                         removal.time())
                 .atMember(removal.members().stream().findFirst()));
     }
@@ -177,16 +180,14 @@ final class MembershipDiagnosis {
                     Kind.UNEVEN_TASKS,
                     "",
                     unused.size() + " of " + members.size() + " threads have no tasks",
-                    "The others run all " + tasks + ". Check whether " + HumanReadable.names(idle)
-                            + (idle.size() == 1 ? " runs" : " run") + " the same version as the others.",
+                    "They belong to " + HumanReadable.names(idle) + ", and the others run all " + tasks + ". " + UNEVEN,
                     application.time()));
         } else if (load(most) >= 2 * average + 2) {
             problems.add(Problem.of(
                             Kind.UNEVEN_TASKS,
                             "",
                             "One thread has " + load(most) + " of " + tasks + " tasks",
-                            "It belongs to " + most.instance() + ". The average is " + average
-                                    + ". Restart this instance to spread its tasks.",
+                            "It belongs to " + most.instance() + ". The average is " + average + ". " + UNEVEN,
                             application.time())
                     .atMember(Optional.of(most.id())));
         }

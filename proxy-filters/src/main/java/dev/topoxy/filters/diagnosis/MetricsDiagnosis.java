@@ -10,13 +10,11 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.Store;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +30,7 @@ final class MetricsDiagnosis {
     /** Part of the dropped records that counts as nearly all. */
     private static final double NEARLY_ALL = 0.8;
 
-    /** Maximum of a time that follows from metrics. Clients may report any number. */
+    /** Maximum time since the last poll. Clients may report any number. */
     private static final double MAX_SECONDS = Duration.ofDays(1).toSeconds();
 
     private static final int FEW_DROPPED = 10;
@@ -57,7 +55,6 @@ final class MetricsDiagnosis {
     static List<Problem> of(Application application) {
         MetricsDiagnosis diagnosis = new MetricsDiagnosis(application);
         diagnosis.findBlockedThreads();
-        diagnosis.findRestores();
         diagnosis.findDroppedRecords();
         diagnosis.findDeadThreads();
         diagnosis.findHotPartitions();
@@ -87,105 +84,22 @@ final class MetricsDiagnosis {
                 .flatMap(thread -> application.instanceOf(thread.memberId()).stream())
                 .distinct()
                 .toList();
+        Optional<String> member = Optional.of(blocked.get(0).memberId());
+        Instant since = application.time().minus(longest);
         problems.add(Problem.of(
                         Kind.NO_PROGRESS,
-                        "blocked",
+                        LagDiagnosis.BLOCKED,
                         blocked.size() + " of "
                                 + HumanReadable.plural(metrics.threads().size(), "thread")
                                 + (blocked.size() == 1 ? " is" : " are") + " blocked",
                         "No progress at " + HumanReadable.names(instances) + " for " + HumanReadable.duration(longest)
-                                + ". Check whether a processor waits for another system. After max.poll.interval.ms,"
-                                + " the tasks move to other threads.",
-                        application.time().minus(longest))
-                .atMember(Optional.of(blocked.get(0).memberId())));
-    }
-
-    private void findRestores() {
-        Map<String, Instant> reports = metrics.threads().stream()
-                .collect(Collectors.toMap(
-                        ApplicationMetrics.StreamThread::memberId,
-                        ApplicationMetrics.StreamThread::reportedAt,
-                        (one, other) -> other));
-        List<Task> moving = new ArrayList<>();
-        List<Task> paused = new ArrayList<>();
-        for (Task task : application.restoringTasks().values()) {
-            // Compared with the last report, because the time between reports may be longer than the pause.
-            Instant reported = reports.getOrDefault(task.memberId(), application.time());
-            Instant moved = task.restoreMovedAt().orElse(application.time());
-            (Patience.BLOCKED.hasPassed(moved, reported) ? paused : moving).add(task);
-        }
-        Set<String> restoringMembers = moving.stream().map(Task::memberId).collect(Collectors.toSet());
-        List<Task> restoring = new ArrayList<>(moving);
-        for (Task task : paused) {
-            if (!restoringMembers.contains(task.memberId())) {
-                addStuck(task);
-            } else if (task.restoreRemaining().equals(task.restoreHighest())) {
-                // It waits for its turn. One that has begun may be complete: up to Kafka Streams 4.3.1, restored tasks
-                // may report remaining records until all tasks of the thread are restored.
-                restoring.add(task);
-            }
-        }
-        if (!restoring.isEmpty()) {
-            addRestoring(restoring);
-        }
-    }
-
-    private void addRestoring(List<Task> restoring) {
-        int tasks = Math.max(application.activeTasks().size(), restoring.size());
-        long records = restoring.stream()
-                .mapToLong(task -> task.restoreRemaining().orElse(0))
-                .sum();
-        String left = timeLeft(restoring)
-                .map(time -> "About " + HumanReadable.duration(time))
-                .orElse(HumanReadable.plural(records, "record"));
-        problems.add(Problem.of(
-                Kind.RESTORING,
-                "",
-                restoring.size() + " of " + HumanReadable.plural(tasks, "task")
-                        + (restoring.size() == 1 ? " is" : " are") + " restoring",
-                left + " left. Their partitions are not processed until then.",
-                application.time()));
-    }
-
-    private void addStuck(Task task) {
-        Instant since = task.restoreMovedAt().orElse(application.time());
-        problems.add(Problem.of(
-                        Kind.RESTORE_STUCK,
-                        task.task(),
-                        "Task " + task.task() + " is stuck",
-                        "Its restore" + storeOf(task.task()) + " has not moved for "
-                                + HumanReadable.duration(Duration.between(since, application.time())) + ". "
-                                + HumanReadable.plural(task.restoreRemaining().orElse(0), "record")
-                                + " left. Its partitions are not processed until the restore is complete.",
+                                + ". It has not polled since. "
+                                + MainActivity.ofMember(application, member, since)
+                                        .obstacle()
+                                        .orElse(Advice.HANG)
+                                + " After max.poll.interval.ms, the tasks move to other threads.",
                         since)
-                .inTask(Optional.of(task.task()))
-                .atMember(Optional.of(task.memberId())));
-    }
-
-    /** Returns the name of the store if the subtopology of a task has only one. */
-    private String storeOf(String task) {
-        List<String> stores = metrics.stores().stream()
-                .filter(store -> Tasks.subtopology(store.task()).equals(Tasks.subtopology(task)))
-                .map(Store::store)
-                .distinct()
-                .toList();
-        return stores.size() == 1 ? " of " + stores.get(0) : "";
-    }
-
-    /** Returns the time until the last member has restored its tasks, if the speed of each is known. */
-    private static Optional<Duration> timeLeft(List<Task> tasks) {
-        Map<String, Double> secondsByMember = new HashMap<>();
-        for (Task task : tasks) {
-            double speed = task.restoreSpeed().orElse(0);
-            if (speed <= 0) {
-                return Optional.empty();
-            }
-            secondsByMember.merge(task.memberId(), task.restoreRemaining().orElse(0) / speed, Double::sum);
-        }
-        return secondsByMember.values().stream()
-                .max(Double::compare)
-                .filter(seconds -> seconds < MAX_SECONDS)
-                .map(seconds -> Duration.ofSeconds((long) Math.ceil(seconds)));
+                .atMember(member));
     }
 
     private void findDroppedRecords() {

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 final class PartitionCountDiagnosis {
     static final String JOIN_ADVICE = "Topics that are joined need the same number of partitions."
-            + " Add partitions to the smaller one, or call `repartition()` before the join.";
+            + " Call `repartition()` before the join. Only add partitions to a topic that is empty, because that moves its keys.";
 
     private PartitionCountDiagnosis() {}
 
@@ -115,23 +115,30 @@ final class PartitionCountDiagnosis {
         return Optional.of(Problem.of(
                 Problem.Kind.PARTITION_MISMATCH,
                 "inputs",
-                "Joined topics probably have different numbers of partitions",
-                "The application stops while it assigns its tasks, and " + HumanReadable.names(counts) + ". "
-                        + JOIN_ADVICE,
+                "The assignment fails, and the inputs have different numbers of partitions",
+                "The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
+                        + ". That is the cause if its log has a TopologyException about them. " + JOIN_ADVICE,
                 since));
     }
 
     /** Returns the problem of an internal topic that no longer fits its input. */
     static Problem tooFew(Application application, String topic, int partitions, String needed, Instant since) {
+        String cause = application.topicUse().sizes().stream()
+                .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
+                .findFirst()
+                .map(input -> input.topic() + " has gone from " + partitions + " to " + input.partitions()
+                        + " partitions, so")
+                .orElse(
+                        "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
+                                + " Otherwise the input has got more partitions, so");
         return Problem.of(
                         Problem.Kind.PARTITION_MISMATCH,
                         topic,
                         (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        "The number of partitions of its input has changed, so keys have moved to other tasks"
-                                + " than their state. Stop " + application.name()
-                                + ", reset it with kafka-streams-application-reset.sh,"
-                                + " and delete its local state. The reset deletes all of its state.",
+                        cause + " keys have moved to other tasks than their state. Stop " + application.name()
+                                + ", reset it with kafka-streams-application-reset.sh, and delete its local state. "
+                                + Advice.RESET,
                         since)
                 .inTopic(topic);
     }

@@ -72,6 +72,9 @@ public record Problem(
         BROKER_UNAVAILABLE(Role.CAUSE, Severity.CRITICAL),
         /** Members also disagree for a moment after a pattern has matched a new topic. */
         MIXED_TOPOLOGIES(Role.CAUSE, Severity.CRITICAL, Patience.TRANSIENT),
+        /** The event loops of a proxy lack CPU time, or are paused again and again. */
+        PROXY_SLOW(Role.CAUSE, Severity.WARNING),
+        BROKER_SLOW(Role.CAUSE, Severity.WARNING),
         TRANSACTION_TIMEOUT(Role.CAUSE, Severity.CRITICAL),
         /** Threads exceed {@code max.poll.interval.ms} again and again. */
         SLOW_PROCESSING(Role.CAUSE, Severity.CRITICAL),
@@ -139,7 +142,15 @@ public record Problem(
 
         /** Returns whether such a problem is an effect of the leading problem of its application. */
         public boolean isEffectOf(Kind leading) {
-            return role == Role.SYMPTOM && leading.role != Role.INDEPENDENT && leading.compareTo(this) < 0;
+            boolean isTimeout = this == TRANSACTION_TIMEOUT || this == SLOW_PROCESSING;
+            return (role == Role.SYMPTOM || (isTimeout && leading.isExternal()))
+                    && leading.role != Role.INDEPENDENT
+                    && leading.compareTo(this) < 0;
+        }
+
+        /** Returns whether the brokers or Topoxy are the cause, so that other applications probably have the same one. */
+        public boolean isExternal() {
+            return this == BROKER_UNAVAILABLE || this == PROXY_SLOW || this == BROKER_SLOW;
         }
 
         /** Returns whether another problem may turn out to be the cause of such a problem. */
@@ -167,7 +178,8 @@ public record Problem(
          * already wait for a repetition, and a stop is over for certain.
          */
         boolean mayFlap() {
-            return !isEvent() && compareTo(STOPPED) > 0 && severity.compareTo(Severity.WARNING) <= 0;
+            return this == PROXY_SLOW
+                    || (!isEvent() && compareTo(STOPPED) > 0 && severity.compareTo(Severity.WARNING) <= 0);
         }
 
         /** Returns whether the harm of such an event remains, even if the application goes on. */

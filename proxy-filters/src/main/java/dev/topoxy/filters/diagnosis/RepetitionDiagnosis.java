@@ -3,11 +3,13 @@ package dev.topoxy.filters.diagnosis;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.MemberHistory.Rejoin;
 import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.application.Restore.Role;
 import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.traffic.Transactions.Abort;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -58,13 +60,23 @@ final class RepetitionDiagnosis {
     /** A slow record moves from thread to thread, so all of them count together. */
     private Optional<Problem> slowProcessing() {
         String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
-        return loop(times(rejoins(Trigger.POLL_TIMEOUT)), Patience.SLOW_ROUND)
+        List<Rejoin> timeouts = rejoins(Trigger.POLL_TIMEOUT);
+        return loop(times(timeouts), Patience.SLOW_ROUND)
                 .map(loop -> problem(
                         Kind.SLOW_PROCESSING,
                         loop,
-                        who + " left " + loop.times + " times because processing is too slow",
-                        "The records of one poll take longer than max.poll.interval.ms, so they are processed again."
-                                + " Raise it, lower max.poll.records, or speed up the processing."));
+                        who + " left " + loop.times + " times because they did not poll in time",
+                        "The records of one poll take longer than max.poll.interval.ms, so they are processed again. "
+                                + activityBefore(timeouts.get(timeouts.size() - 1))
+                                        .whySlow("raise that interval, or lower max.poll.records")));
+    }
+
+    private MainActivity activityBefore(Rejoin timeout) {
+        Duration interval = application.membership().members().stream()
+                .flatMap(member -> member.rebalanceTimeout().stream())
+                .findFirst()
+                .orElse(Patience.SAME_ROUND.duration());
+        return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval);
     }
 
     private Optional<Problem> lostMembership() {
@@ -94,8 +106,8 @@ final class RepetitionDiagnosis {
                         Kind.REBALANCE_LOOP,
                         loop,
                         instance + " has lost its membership " + loop.times + " times",
-                        "Each time, the group rebalances. Look for pauses longer than session.timeout.ms or"
-                                + " max.poll.interval.ms, and for fenced transactions in its log.");
+                        "Each time, the group rebalances. It has paused for longer than session.timeout.ms or"
+                                + " max.poll.interval.ms, or its transactions were fenced. Its log says which.");
     }
 
     /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */
@@ -135,7 +147,10 @@ final class RepetitionDiagnosis {
                         .toList())
                 .size();
         boolean endless = probes.size() >= application.activeTasks().size() + Loop.ROUNDS;
-        if (application.membership().nextProbe().isEmpty() || (futile < Loop.ROUNDS && !endless)) {
+        boolean catchesUp = Stream.of(Role.WARMUP, Role.STANDBY)
+                .flatMap(role -> application.restores().of(role).stream())
+                .anyMatch(restore -> restore.timeLeft().isPresent());
+        if (application.membership().nextProbe().isEmpty() || catchesUp || (futile < Loop.ROUNDS && !endless)) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(
@@ -173,8 +188,8 @@ final class RepetitionDiagnosis {
                                 kind,
                                 "",
                                 title,
-                                "The application does not get past " + stuck.position() + ". " + text
-                                        + stuck.alternatives(),
+                                "The application does not get past " + stuck.position() + "." + stuck.alternatives()
+                                        + " " + text,
                                 loop.since),
                         application))
                 .orElseGet(() -> Problem.of(kind, "", title, text, loop.since));

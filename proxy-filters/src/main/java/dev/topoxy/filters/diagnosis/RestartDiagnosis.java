@@ -69,10 +69,7 @@ final class RestartDiagnosis {
                         "",
                         (threads ? "Threads were replaced " : "Restarted ") + restarts + " times without getting past "
                                 + stall.position(),
-                        "Probably a record at or after this offset cannot be processed. The log of "
-                                + last(ended).client().instance()
-                                + " has the exception. Fix its cause, or skip the record with an exception handler."
-                                + stall.alternatives(),
+                        (stall.alternatives() + " " + whereToLook(last(ended), threads)).strip(),
                         loop.start()),
                 application));
     }
@@ -118,10 +115,14 @@ final class RestartDiagnosis {
                 (threads ? "A thread" : "It") + " has ended " + loop.size() + " times in "
                         + HumanReadable.duration(Duration.between(loop.start(), loop.end()))
                         + ", lately within " + HumanReadable.duration(loop.longestRound()) + " of its start. "
-                        + (threads
-                                ? "The log has the exception."
-                                : "Look for an exception in its log, a memory limit or a failing liveness probe."),
+                        + whereToLook(last(failed), threads),
                 loop.start()));
+    }
+
+    /** Only an exception replaces a thread. A process is also ended by its platform. */
+    private static String whereToLook(Run run, boolean threads) {
+        return "Look for an exception in the log of " + run.client().instance() + ". " + Advice.EXCEPTIONS
+                + (threads ? "" : " Without an exception, look for a memory limit or a failing liveness probe.");
     }
 
     private MemberState stateOf(Run run) {

@@ -73,7 +73,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                 + partition.partition();
     }
 
-    /** Returns a sentence that says where else the record may be, after a space. Empty for a single partition. */
+    /** Returns a sentence that says where else the application stands, after a space. Empty for a single partition. */
     String alternatives() {
         List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
         return others.isEmpty()
@@ -82,7 +82,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                         + (others.size() > 3
                                 ? "; and in " + HumanReadable.plural(others.size() - 3L, "more partition")
                                 : "")
-                        + ", so the record may be there.";
+                        + ".";
     }
 
     /** Returns a problem with the position, and with the command that shows the suspect records. */

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.diagnosis;
 
+import dev.topoxy.filters.activity.Activity;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.HumanReadable;
@@ -23,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds applications without members. That is a problem if records wait for them. */
+/**
+ * Finds applications without members. That is a problem if records wait for them. One whose process still runs has not
+ * stopped: it is still blocked.
+ */
 final class StopDiagnosis {
 
     private final Application application;
@@ -58,7 +62,7 @@ final class StopDiagnosis {
             return of(application).stream().anyMatch(problem -> problem.kind() == Kind.STOPPED);
         }
         StopDiagnosis diagnosis = new StopDiagnosis(application);
-        return !(diagnosis.hasLeft() && diagnosis.isStillRunning())
+        return diagnosis.lastSignOfLife().filter(diagnosis::hangs).isEmpty()
                 && Stream.concat(
                                 diagnosis.lastSignOfLife().stream(),
                                 application.offsets().partitions().stream().map(PartitionOffsets::readAt))
@@ -68,8 +72,23 @@ final class StopDiagnosis {
     private static boolean mayRun(Application application) {
         return !application.observed().isComplete()
                 || application.hasLiveReaders()
-                || application.offsets().runsElsewhere()
+                || application.restores().isStarting()
+                || waitsToJoin(application)
+                || (application.offsets().runsElsewhere() && !new StopDiagnosis(application).isStillBlocked())
                 || application.consumedPerSecond().orElse(0) > 0;
+    }
+
+    /** A proxy that has started during a rebalance only knows a member from its join, which is still open. */
+    private static boolean waitsToJoin(Application application) {
+        return application.activity().threads().stream()
+                .flatMap(thread -> thread.now().stream())
+                .anyMatch(span -> span.activity() == Activity.REBALANCING);
+    }
+
+    /** The brokers may list a member that hangs for longer than Topoxy does. */
+    private boolean isStillBlocked() {
+        return wasBlockedAt(application.time())
+                && lastSignOfLife().filter(this::hangs).isPresent();
     }
 
     private boolean hasLeft() {
@@ -112,19 +131,9 @@ final class StopDiagnosis {
     }
 
     private Optional<Problem> find(Instant since) {
-        if (!isLongAgo(since)) {
-            return Optional.empty();
-        }
-        if (hasLeft() && isStillRunning()) {
-            return Optional.of(Problem.of(
-                    Kind.NO_PROGRESS,
-                    "left",
-                    "All " + (membership.isPlainConsumer() ? "consumers" : "threads") + " have left the group",
-                    "They did not poll within max.poll.interval.ms, so nothing is processed. Take a thread dump:"
-                            + " the application probably waits for another system.",
-                    since));
-        }
-        if (isRegularPause(since)) {
+        if (hangs(since)) {
+            return isLongAgo(since) || wasBlockedAt(application.time()) ? Optional.of(hang(since)) : Optional.empty();
+        } else if (!isLongAgo(since) || isRegularPause(since)) {
             return Optional.empty();
         }
         // A proxy that has started later does not know when it stopped.
@@ -135,21 +144,95 @@ final class StopDiagnosis {
                 .filter(any -> lastSignOfLife().isEmpty())
                 .map(age -> " The oldest has waited " + HumanReadable.duration(age) + ".")
                 .orElse("");
-        return waiting().map(records -> Problem.of(Kind.STOPPED, "", title, records + oldest + " " + advice(), since));
+        return waiting().map(records -> withAdvice(Problem.of(Kind.STOPPED, "", title, records + oldest, since)));
     }
 
-    private String advice() {
+    private Problem withAdvice(Problem stopped) {
         if (offsets.usualPause().isPresent() && !wasKilled()) {
-            return "It usually returns after "
-                    + HumanReadable.duration(offsets.usualPause().get()) + ". Check what starts it.";
-        } else if (hasLeft()) {
-            return "The instances have left the group. Start them again. If nobody stopped them, their log has an"
-                    + " exception.";
+            return stopped.adding("It usually returns after "
+                    + HumanReadable.duration(offsets.usualPause().get()) + ". Check what starts it.");
+        } else if (lastInstance().isEmpty()) {
+            return stopped.adding((offsets.lastFetchWithoutMember().isPresent()
+                            ? "Its consumers no longer fetch. "
+                            : "No instance sends heartbeats. ")
+                    + Advice.forSilent(application, member -> true));
         }
-        return (offsets.lastFetchWithoutMember().isPresent()
-                        ? "Its consumers no longer fetch."
-                        : "No instance sends heartbeats.")
-                + " Check whether they were stopped, have crashed or cannot reach the brokers.";
+        // A client that hangs does not connect again after a restart of its proxy.
+        String mayHang = lastSignOfLife().filter(this::wasBlockedAt).isPresent()
+                ? " It was blocked before, so if it still runs, a thread dump shows where it hangs."
+                : "";
+        return Stall.of(application)
+                .map(stall -> stall.locate(
+                        stopped.adding("The application stands at " + stall.position() + "." + stall.alternatives()),
+                        application))
+                .orElse(stopped)
+                .adding(lastInstance().get()
+                        + (hasLeft()
+                                ? " was the last to leave the group. Unless it was stopped, its log has an exception. "
+                                        + Advice.EXCEPTIONS
+                                : " was the last to send a heartbeat. " + Advice.forSilent(application, member -> true))
+                        + mayHang);
+    }
+
+    /** Returns whether the process has outlived its members. Some clients leave when they hang, and others fall silent. */
+    private boolean hangs(Instant lastSignOfLife) {
+        if (hasLeft() && isStillRunning()) {
+            return true;
+        }
+        // A job may keep its consumer between two runs, and a host that is down closes no connection.
+        return Advice.isConnected(application, member -> true)
+                && (hasLeft()
+                        ? Stall.of(application).isPresent() && !isRegularPause(lastSignOfLife)
+                        : wasBlockedAt(lastSignOfLife));
+    }
+
+    /** The runs of a loop are too short for this. */
+    private boolean wasBlockedAt(Instant time) {
+        Instant latestStart = time.minus(offsets.blockedAfter());
+        return Stall.of(application)
+                        .filter(stall -> !stall.since().isAfter(latestStart))
+                        .isPresent()
+                && lastRun().filter(run -> run.start().isAfter(latestStart)).isEmpty();
+    }
+
+    /** Continues the problem of {@link LagDiagnosis}, which ends with the last member. */
+    private Problem hang(Instant since) {
+        String text = lastInstance().orElse("It") + " " + howItHangs();
+        return Stall.of(application)
+                .map(stall -> stall.locate(
+                        Problem.of(
+                                Kind.NO_PROGRESS,
+                                LagDiagnosis.BLOCKED,
+                                "Blocked at " + stall.position(),
+                                "Nothing was committed for "
+                                        + HumanReadable.duration(Duration.between(stall.since(), application.time()))
+                                        + ". " + text,
+                                stall.since()),
+                        application))
+                .orElseGet(() -> Problem.of(
+                        Kind.NO_PROGRESS,
+                        LagDiagnosis.BLOCKED,
+                        "All " + (membership.isPlainConsumer() ? "consumers" : "threads") + " have left the group",
+                        text,
+                        since));
+    }
+
+    private String howItHangs() {
+        if (!hasLeft()) {
+            return "has stopped its heartbeats, but is still connected. " + Advice.HANG;
+        }
+        return hasLeftAtPollTimeout()
+                ? "has left the group, because it did not poll within max.poll.interval.ms. " + Advice.HANG
+                : "has left the group, but still runs. It did not poll within max.poll.interval.ms, or has unsubscribed."
+                        + " Its log says which, and a thread dump shows where it hangs.";
+    }
+
+    private Optional<String> lastInstance() {
+        return membership.members().stream()
+                .max(Comparator.comparing(Member::lastSeen))
+                .map(Member::instance)
+                .or(() -> departure.flatMap(last -> last.instances().stream().reduce((one, next) -> next)))
+                .or(() -> lastRun().map(run -> run.client().instance()));
     }
 
     private Optional<Instant> lastSignOfLife() {
@@ -165,6 +248,7 @@ final class StopDiagnosis {
                         membership.members().stream().map(Member::lastSeen),
                         departed,
                         application.memberHistory().runs().stream().map(Run::end),
+                        application.restores().caughtUpAt().stream(),
                         offsets.lastCommit().stream(),
                         offsets.lastFetchWithoutMember().stream(),
                         offsets.lastProgress().stream())
@@ -188,7 +272,11 @@ final class StopDiagnosis {
                         && process.state() != State.FAILED
                         && Patience.HEARTBEAT.hasPassed(left, process.reportedAt())
                         && !Patience.RESTART.hasPassed(process.reportedAt(), application.time()));
-        return reports || lastRun().flatMap(Run::left).equals(Optional.of(Trigger.POLL_TIMEOUT));
+        return reports || hasLeftAtPollTimeout();
+    }
+
+    private boolean hasLeftAtPollTimeout() {
+        return lastRun().flatMap(Run::left).equals(Optional.of(Trigger.POLL_TIMEOUT));
     }
 
     /** Returns a sentence about the waiting records, or empty if they are no reason for an alarm. */

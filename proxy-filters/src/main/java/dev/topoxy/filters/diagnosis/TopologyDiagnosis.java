@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds what a changed topology does to a classic application, whose deployments nobody reviews. */
@@ -31,24 +32,38 @@ final class TopologyDiagnosis {
         List<Subscription> subscriptions =
                 application.membership().members().isEmpty() ? List.of() : state.subscriptions();
         return Stream.of(
-                        mixedTopologies(subscriptions, application::instanceOf, application.time()),
+                        mixedTopologies(
+                                subscriptions,
+                                topic -> !application.isInternal(topic),
+                                application::instanceOf,
+                                application.time()),
                         stateLost(application.name(), state, application.time()))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     static Optional<Problem> mixedTopologies(
-            List<Subscription> all, Function<String, Optional<String>> instanceOf, Instant now) {
+            List<Subscription> all,
+            Predicate<String> isInput,
+            Function<String, Optional<String>> instanceOf,
+            Instant now) {
         if (all.size() < 2) {
             return Optional.empty();
         }
         Subscription most = all.get(0);
         Subscription other = all.get(1);
+        boolean shareInput = most.topics().stream().filter(isInput).anyMatch(other.topics()::contains);
         String text = difference(other, most, instanceOf)
                 + difference(most, other, instanceOf)
                 + "The leader assigns the tasks of its own topology, so the other members fail or process the wrong"
-                + " topics. Stop all instances of one version.";
-        return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, "", "Members run different topologies", text, now)
+                + " topics. "
+                + (shareInput
+                        ? "If they are versions of one application, finish the deployment or roll it back. "
+                                + Advice.SHARED_ID
+                        : "They have no input in common, so two applications share one `application.id`, unless"
+                                + " a new version has replaced all inputs. Give each its own id.");
+        String title = shareInput ? "Members run different topologies" : "Members read entirely different topics";
+        return Optional.of(Problem.of(Kind.MIXED_TOPOLOGIES, "", title, text, now)
                 .atMember(other.members().stream().findFirst()));
     }
 

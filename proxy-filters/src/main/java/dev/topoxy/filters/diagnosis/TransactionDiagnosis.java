@@ -41,14 +41,17 @@ final class TransactionDiagnosis {
                 .filter(abort -> !abort.time().isBefore(loop.start()))
                 .count();
         Abort last = timeouts.get(timeouts.size() - 1);
+        String instance = application.nameOf(last.instance());
+        Duration timeout = Duration.ofMillis(last.timeoutMillis());
         return List.of(Problem.of(
                 Problem.Kind.TRANSACTION_TIMEOUT,
                 "",
                 HumanReadable.plural(times, "transaction") + " timed out",
-                "A transaction of " + application.nameOf(last.instance()) + " took longer than "
-                        + HumanReadable.duration(Duration.ofMillis(last.timeoutMillis()))
-                        + ", so the broker aborted it, and its records are processed again."
-                        + " Raise `transaction.timeout.ms`, or make the slowest records faster.",
+                "A transaction of " + instance + " took longer than its `transaction.timeout.ms` of "
+                        + HumanReadable.duration(timeout)
+                        + ", so the broker aborted it, and its records are processed again. "
+                        + MainActivity.beforeTimeout(application, instance, last.time(), timeout)
+                                .whySlow("raise the timeout"),
                 loop.start()));
     }
 

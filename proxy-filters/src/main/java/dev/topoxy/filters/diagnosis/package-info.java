@@ -9,6 +9,8 @@
  *   <li>Give the kind an entry in {@code docs/problems.md}, in the same order, and run {@code docs/generate}.
  *   <li>Write a script like those in {@code LoopIncidents}, and record it as {@code CONTRIBUTING.md} describes.
  * </ol>
+ *
+ * <p>{@code Advice} has the rules for the texts of problems.
  */
 @NullMarked
 package dev.topoxy.filters.diagnosis;

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -129,6 +131,19 @@ public final class AdminQueries implements BrokerQueries {
                                 !group.isSimpleConsumerGroup() && !group.type().equals(Optional.of(GroupType.SHARE)))
                         .map(GroupListing::groupId)
                         .collect(Collectors.toSet()));
+    }
+
+    @Override
+    public Set<Integer> runningBrokers() {
+        return ask(
+                        Set.of(new DescribeClusterOptions()),
+                        admin -> asked -> admin.describeCluster(asked).nodes())
+                .values()
+                .values()
+                .stream()
+                .flatMap(Collection::stream)
+                .map(Node::id)
+                .collect(Collectors.toSet());
     }
 
     /** Each kind of group has its own request. The other one fails as if the group did not exist. */

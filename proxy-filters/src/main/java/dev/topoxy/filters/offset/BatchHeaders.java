@@ -8,10 +8,10 @@ import java.util.Arrays;
  * Finds out which batches of a fetched partition the consumer passes to its application. Like the consumer, it needs only
  * their headers and the broker's list of aborted transactions. Records are skipped, and nothing is allocated.
  */
-final class BatchHeaders {
+public final class BatchHeaders {
 
     /** What a batch holds for the application. */
-    enum Content {
+    public enum Content {
         RECORDS,
         /** Records that a marker follows sooner or later. */
         RECORDS_OF_TRANSACTION,
@@ -21,7 +21,7 @@ final class BatchHeaders {
 
     /** Gets the batches in order. */
     @FunctionalInterface
-    interface Listener {
+    public interface Listener {
         /**
          * Gets one batch.
          *
@@ -52,6 +52,7 @@ final class BatchHeaders {
     private static final long[] NONE = {};
 
     private final Listener listener;
+    private final int maxPlainBatches;
     private final byte[] bytes = new byte[HEADER_BYTES];
     private final ByteBuffer header = ByteBuffer.wrap(bytes);
 
@@ -64,11 +65,21 @@ final class BatchHeaders {
     private int plainBatches;
 
     BatchHeaders(Listener listener) {
+        this(listener, MAX_PLAIN_BATCHES);
+    }
+
+    private BatchHeaders(Listener listener, int maxPlainBatches) {
         this.listener = listener;
+        this.maxPlainBatches = maxPlainBatches;
+    }
+
+    /** Returns a reader that skips no batch. */
+    public static BatchHeaders ofAll(Listener listener) {
+        return new BatchHeaders(listener, Integer.MAX_VALUE);
     }
 
     /** Starts with the next partition. */
-    void reset() {
+    public void reset() {
         abortedEnd = 0;
         filled = 0;
         skip = 0;
@@ -92,7 +103,7 @@ final class BatchHeaders {
     }
 
     /** Reads the next part of the partition's records, without changing the buffer. */
-    void read(ByteBuf chunk, int from, int to) {
+    public void read(ByteBuf chunk, int from, int to) {
         int at = from;
         while (skip < to - at) {
             at += (int) skip;
@@ -128,7 +139,7 @@ final class BatchHeaders {
         Content records = isTransactional ? Content.RECORDS_OF_TRANSACTION : Content.RECORDS;
         listener.batch(first, first + delta + 1, control || transaction >= 0 ? Content.NOTHING : records);
         plainBatches = isTransactional ? 0 : plainBatches + 1;
-        return plainBatches >= MAX_PLAIN_BATCHES && abortedEnd == 0 ? Long.MAX_VALUE : rest;
+        return plainBatches >= maxPlainBatches && abortedEnd == 0 ? Long.MAX_VALUE : rest;
     }
 
     private int findAborted(long producerId, long lastOffset) {

@@ -62,6 +62,11 @@ public interface BrokerQueries {
      */
     Map<TopicPartition, String> transactions(Map<TopicPartition, Long> firstOffsets);
 
+    /** Returns the node ids of the brokers that the cluster lists, or none without an answer. Needs no right. */
+    default Set<Integer> runningBrokers() {
+        return Set.of();
+    }
+
     /** Returns the questions about the settings and sizes of topics, which use the same connection. */
     default TopicQueries topics() {
         return TopicQueries.NONE;

@@ -113,9 +113,6 @@ public record ApplicationMetrics(
      *
      * @param memberId member that runs the task
      * @param restoreRemaining records that are left to restore; empty if the task is not restoring
-     * @param restoreHighest highest value of {@code restoreRemaining} during this restore
-     * @param restoreMovedAt last time at which {@code restoreRemaining} changed
-     * @param restoreSpeed records per second that the member restores, in all its tasks
      * @param dropped records dropped since the task started
      * @param droppedPerMinute records dropped during the last minute
      */
@@ -123,9 +120,6 @@ public record ApplicationMetrics(
             String task,
             String memberId,
             OptionalLong restoreRemaining,
-            OptionalLong restoreHighest,
-            Optional<Instant> restoreMovedAt,
-            OptionalDouble restoreSpeed,
             OptionalLong dropped,
             OptionalDouble droppedPerMinute) {}
 

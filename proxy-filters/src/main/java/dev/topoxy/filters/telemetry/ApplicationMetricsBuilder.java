@@ -138,9 +138,6 @@ final class ApplicationMetricsBuilder {
                         key.task(),
                         memberId,
                         restore.map(each -> OptionalLong.of(each.remaining())).orElse(OptionalLong.empty()),
-                        restore.map(each -> OptionalLong.of(each.highest())).orElse(OptionalLong.empty()),
-                        restore.map(each -> time.apply(each.movedNanos())),
-                        member.rate(SeriesKey.ofTask(ClientMetric.RESTORE_REMAINING, key.task())),
                         OptionalLong.of(dropped),
                         member.rate(key)));
     }

@@ -44,13 +44,12 @@ public record MemberMetrics(
      * One reported value.
      *
      * @param rate increase of a total per second; for dropped records, their number during the last minute;
-     *     for records to restore, how many the member restores per second in all its tasks; otherwise, or if it is
-     *     unknown, {@link Float#NaN}
+     *     {@link Float#NaN} if it is unknown or the value is not a total
      */
     public record Series(double value, float rate) {}
 
     /**
-     * The progress of a task that restores its state.
+     * The progress of a task that restores its state. Only proxies of earlier releases use more than {@code remaining}.
      *
      * @param highest highest number of remaining records during this restore
      * @param movedNanos time at which the number last changed
@@ -71,12 +70,9 @@ public record MemberMetrics(
         Map<SeriesKey, Series> series = new LinkedHashMap<>();
         Map<SeriesKey, RecentDrops> drops = new HashMap<>();
         Map<SeriesKey, RecentTotals> produced = new HashMap<>();
-        double restoreSpeed = previous == null ? Double.NaN : previous.restoreSpeedUntil(pushed, now);
         pushed.values().forEach((key, value) -> {
             double rate = Double.NaN;
-            if (key.metric() == ClientMetric.RESTORE_REMAINING) {
-                rate = restoreSpeed;
-            } else if (previous != null && key.metric() == ClientMetric.RECORDS_DROPPED) {
+            if (previous != null && key.metric() == ClientMetric.RECORDS_DROPPED) {
                 RecentDrops recent = previous.dropsUntil(key, value, now);
                 rate = recent.count(now);
                 if (rate > 0) {
@@ -118,24 +114,6 @@ public record MemberMetrics(
             }
         });
         return restores;
-    }
-
-    /**
-     * Returns the records per second that were restored since the last report with progress. The tasks of a thread take
-     * turns, so only their sum has a steady speed. A report without progress keeps the speed: its batch has not ended.
-     */
-    private double restoreSpeedUntil(PushedMetrics pushed, long now) {
-        double restored = 0;
-        long elapsed = Long.MAX_VALUE;
-        double earlierSpeed = Double.NaN;
-        for (Map.Entry<String, Restore> task : restores.entrySet()) {
-            SeriesKey key = SeriesKey.ofTask(ClientMetric.RESTORE_REMAINING, task.getKey());
-            double before = task.getValue().remaining();
-            restored += Math.max(0, before - pushed.values().getOrDefault(key, before));
-            elapsed = Math.min(elapsed, now - task.getValue().movedNanos());
-            earlierSpeed = rate(key).orElse(earlierSpeed);
-        }
-        return restored > 0 ? restored * NANOS_PER_SECOND / Math.max(1, elapsed) : earlierSpeed;
     }
 
     OptionalDouble value(SeriesKey key) {

@@ -146,6 +146,17 @@ public final class Attribution {
             return groupIds.size() == 1 ? groupIds.get(0) : null;
         }
 
+        /**
+         * Like {@link #groupId}, also for a global consumer whose instance has not joined yet. Then its group is that of
+         * an earlier instance with its name, or the one in its default client id. Allocates in that case.
+         */
+        public @Nullable String presumedGroupId() {
+            if (!possibleGroupIds().isEmpty() || name.role() != ClientRole.GLOBAL_CONSUMER) {
+                return groupId();
+            }
+            return group(Key.of(Match.SAME_NAME, name, source())).orElse(name.isUnique() ? name.stem() : null);
+        }
+
         /** Returns all groups that have a member like this client. */
         public List<String> possibleGroupIds() {
             refresh();
@@ -167,7 +178,7 @@ public final class Attribution {
         }
 
         /** Allocates. */
-        Failure.Source source() {
+        public Failure.Source source() {
             return name().source(connection.client());
         }
 

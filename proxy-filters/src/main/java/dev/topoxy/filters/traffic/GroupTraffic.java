@@ -70,18 +70,6 @@ final class GroupTraffic {
         return lastActive;
     }
 
-    synchronized void restoringAt(String topic, int partition, long position) {
-        topics.restoringAt(topic, partition, position);
-    }
-
-    void restoringUntil(String topic, int partition, long end, long now) {
-        boolean more;
-        synchronized (this) {
-            more = topics.restoringUntil(topic, partition, end, now);
-        }
-        grownIf(more);
-    }
-
     void failed(Failure failure) {
         boolean more;
         synchronized (this) {

@@ -4,6 +4,8 @@ import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Where the responses of one API have their error codes. They have up to three levels: the whole request, or each of
  * the groups in it, then topics, then partitions. Fields that an API does not have are null. Immutable once it is listed.
  */
-final class ResultFields {
+public final class ResultFields {
     static final Field COORDINATOR_TYPE = Field.inRequest(ApiKeys.FIND_COORDINATOR, "key_type");
 
     static final List<ResultFields> ALL = List.of(
@@ -134,6 +136,15 @@ final class ResultFields {
         throttle = Field.inResponse(api, "throttle_time_ms");
         fields.add(throttle);
         selection = FieldSelection.of(fields);
+    }
+
+    /** Returns the error codes in the responses of an API, at all levels and in all versions. */
+    public static List<Field> errorsOf(ApiKeys api) {
+        return ALL.stream()
+                .filter(fields -> fields.api == api)
+                .flatMap(fields -> Stream.of(fields.error, fields.topicError, fields.partitionError))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     FieldSelection selection() {

@@ -18,20 +18,18 @@ import java.util.stream.Stream;
  *
  * @param uses each kind of use of each topic, sorted by topic
  * @param sizes the topics whose number of partitions is known
- * @param restores the changelog partitions that are being read and have not reached their end
  * @param adminSeen when the application's admin client last got a response about topics or offsets
  */
-public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores, Optional<Instant> adminSeen) {
+public record TopicUse(List<Use> uses, List<Size> sizes, Optional<Instant> adminSeen) {
 
     /** The number of topics that a proxy keeps for one application. */
     static final int MAX_TOPICS = 500;
 
-    public static final TopicUse NONE = new TopicUse(List.of(), List.of(), List.of(), Optional.empty());
+    public static final TopicUse NONE = new TopicUse(List.of(), List.of(), Optional.empty());
 
     public TopicUse {
         uses = List.copyOf(uses);
         sizes = List.copyOf(sizes);
-        restores = List.copyOf(restores);
     }
 
     /** What an application does with a topic. */
@@ -74,13 +72,6 @@ public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores,
         }
     }
 
-    /** The progress of a restore consumer in one partition. It also reads for standby tasks. */
-    public record Restore(String topic, int partition, long position, long end) {
-        public long remaining() {
-            return Math.max(0, end - position);
-        }
-    }
-
     /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static TopicUse of(List<TopicUse> all) {
         return new TopicUse(
@@ -92,14 +83,6 @@ public record TopicUse(List<Use> uses, List<Size> sizes, List<Restore> restores,
                         all.stream().flatMap(each -> each.sizes.stream()).sorted(Size.OLDEST_FIRST),
                         Size::topic,
                         Size::replacedBy),
-                all.stream()
-                        .flatMap(each -> each.restores.stream())
-                        .distinct()
-                        .sorted(Comparator.comparing(Restore::topic)
-                                .thenComparingInt(Restore::partition)
-                                .thenComparingLong(Restore::position)
-                                .thenComparingLong(Restore::end))
-                        .toList(),
                 all.stream().flatMap(each -> each.adminSeen.stream()).max(Comparator.naturalOrder()));
     }
 

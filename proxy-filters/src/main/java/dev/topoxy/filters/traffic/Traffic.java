@@ -93,7 +93,6 @@ public final class Traffic implements Feature {
         TopicObserver.Fields.ALL.forEach(fields -> observers.add(new TopicObserver(fields, names, client.link())));
         ResultFields.ALL.forEach(fields -> observers.add(new ResultObserver(fields, client)));
         observers.addAll(TransactionObservers.of(client));
-        observers.add(new RestoreObserver(client));
         observers.add(new RejectedHeartbeats(client));
         observers.add((LoginObserver) client::loginFailed);
         return observers;
@@ -223,6 +222,11 @@ public final class Traffic implements Feature {
                 .filter(entry -> entry.getValue().lastActive() > recently || filter.test(entry.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Returns when a client of an application last got a response through this proxy. */
+    public Optional<Instant> lastActive(String groupId) {
+        return Optional.ofNullable(store.find(groupId)).map(group -> Instant.ofEpochMilli(group.lastActive()));
     }
 
     /** Returns the topics that an application uses through this proxy. */

@@ -20,10 +20,6 @@ import org.apache.kafka.common.Uuid;
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class UsedTopics {
     private static final Kind[] KINDS = Kind.values();
-    private static final int MAX_RESTORING_PARTITIONS = 2048;
-
-    /** A restore consumer does not say when it is done with a partition. */
-    private static final long RESTORE_MILLIS = Duration.ofSeconds(15).toMillis();
 
     /** Topics that are unused for this time make room for others. */
     private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
@@ -35,7 +31,6 @@ final class UsedTopics {
         private long partitionsLearned;
         private int partitionsWhenAssigned;
         private volatile boolean subscribedElsewhere;
-        private Progress[] restores = {};
 
         void updatePartitions(TopicNames.Topic known) {
             id = known.id();
@@ -48,15 +43,8 @@ final class UsedTopics {
         }
     }
 
-    private static final class Progress {
-        private long position = -1;
-        private long end;
-        private long seen;
-    }
-
     private final int maxTopics;
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
-    private int restoringPartitions;
     private volatile long adminSeen;
 
     UsedTopics(int maxTopics) {
@@ -97,36 +85,6 @@ final class UsedTopics {
         adminSeen = now;
     }
 
-    /** Records the offset that a restore consumer asks for, in a partition that a broker has served to it before. */
-    void restoringAt(String name, int partition, long position) {
-        Topic topic = topics.get(name);
-        if (topic != null && partition >= 0 && partition < topic.restores.length) {
-            topic.restores[partition].position = position;
-        }
-    }
-
-    /** Records the end of a partition that a restore consumer reads. Returns whether this object has grown. */
-    boolean restoringUntil(String name, int partition, long end, long now) {
-        Topic topic = topics.get(name);
-        if (topic == null || partition < 0 || partition >= MAX_RESTORING_PARTITIONS) {
-            return false;
-        }
-        int known = topic.restores.length;
-        if (partition >= known) {
-            if (restoringPartitions + partition + 1 - known > MAX_RESTORING_PARTITIONS) {
-                return false;
-            }
-            restoringPartitions += partition + 1 - known;
-            topic.restores = Arrays.copyOf(topic.restores, partition + 1);
-            for (int i = known; i <= partition; i++) {
-                topic.restores[i] = new Progress();
-            }
-        }
-        topic.restores[partition].end = end;
-        topic.restores[partition].seen = now;
-        return partition >= known;
-    }
-
     /** Remembers the partition counts with which an assignment has worked. */
     void assigned(TopicNames names, long time) {
         topics.forEach((name, topic) -> {
@@ -140,13 +98,9 @@ final class UsedTopics {
     TopicUse snapshot(TopicNames names, long now) {
         if (topics.size() >= maxTopics) {
             topics.values().removeIf(topic -> now - topic.lastUse() > IDLE_MILLIS);
-            restoringPartitions = topics.values().stream()
-                    .mapToInt(topic -> topic.restores.length)
-                    .sum();
         }
         List<TopicUse.Use> uses = new ArrayList<>();
         List<TopicUse.Size> sizes = new ArrayList<>();
-        List<TopicUse.Restore> restores = new ArrayList<>();
         new TreeMap<>(topics).forEach((name, topic) -> {
             for (Kind kind : KINDS) {
                 time(topic.lastUse[kind.ordinal()]).ifPresent(last -> uses.add(new TopicUse.Use(name, kind, last)));
@@ -159,14 +113,8 @@ final class UsedTopics {
                 sizes.add(new TopicUse.Size(
                         name, id, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
             }
-            for (int partition = 0; partition < topic.restores.length; partition++) {
-                Progress each = topic.restores[partition];
-                if (each.position >= 0 && each.position < each.end && now - each.seen < RESTORE_MILLIS) {
-                    restores.add(new TopicUse.Restore(name, partition, each.position, each.end));
-                }
-            }
         });
-        return new TopicUse(uses, sizes, restores, time(adminSeen));
+        return new TopicUse(uses, sizes, time(adminSeen));
     }
 
     private static Optional<Instant> time(long millis) {

@@ -130,6 +130,22 @@ class AnnouncerTest {
     }
 
     @Test
+    void a_slow_broker_is_sent_once_for_all_applications_and_again_when_it_does_more_harm() {
+        fail("a", Kind.BROKER_SLOW);
+        assertThat(after(60)).containsExactly("STARTED a BROKER_SLOW WARNING");
+        fail("b", Kind.BROKER_SLOW);
+        assertThat(after(60)).isEmpty();
+
+        fail("a", Kind.BROKER_SLOW, Kind.FALLING_BEHIND);
+        assertThat(after(60)).containsExactly("STARTED a BROKER_SLOW CRITICAL");
+        fail("b", Kind.BROKER_SLOW, Kind.FALLING_BEHIND);
+        assertThat(after(60)).isEmpty();
+
+        fail("b", Kind.BROKER_UNAVAILABLE);
+        assertThat(after(60)).containsExactly("STARTED b BROKER_UNAVAILABLE CRITICAL");
+    }
+
+    @Test
     void an_application_that_never_recovers_hides_neither_the_end_of_an_outage_nor_the_next_one() {
         fail("a", Kind.BROKER_UNAVAILABLE);
         fail("b", Kind.BROKER_UNAVAILABLE);

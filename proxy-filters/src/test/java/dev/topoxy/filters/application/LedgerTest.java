@@ -46,7 +46,7 @@ class LedgerTest {
 
     private void step() {
         Application application = Application.builder("shop", now)
-                .topicUse(new TopicUse(List.of(), List.copyOf(topics.values()), List.of(), Optional.empty()))
+                .topicUse(new TopicUse(List.of(), List.copyOf(topics.values()), Optional.empty()))
                 .build();
         GroupFacts facts = new GroupFacts(
                 0,

@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.application.ClusterOffsets;
 import dev.topoxy.filters.application.Norms;
 import dev.topoxy.filters.application.TrafficSource;
+import dev.topoxy.filters.application.WaitSource;
 import dev.topoxy.filters.checkpoint.Checkpoints;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
@@ -50,6 +51,7 @@ public final class StubbedModel {
     private Function<String, TopologyChanges> allowedChanges = name -> TopologyChanges.REJECT;
     private TopologySummaryCache summaries = new TopologySummaryCache(HeapShare.unlimited(), new Throttle());
     private TrafficSource traffic = TrafficSource.NONE;
+    private WaitSource waits = WaitSource.NONE;
     private ClusterOffsets offsets = Offsets.none();
     private HeapShare groupsShare = HeapShare.unlimited();
     private HeapShare telemetryShare = HeapShare.unlimited();
@@ -110,6 +112,11 @@ public final class StubbedModel {
         return this;
     }
 
+    public StubbedModel waits(WaitSource value) {
+        waits = value;
+        return this;
+    }
+
     public StubbedModel heap(HeapShare forGroups, HeapShare forTelemetry) {
         groupsShare = forGroups;
         telemetryShare = forTelemetry;
@@ -153,7 +160,14 @@ public final class StubbedModel {
         private Running(StubbedModel parts) {
             this.parts = parts;
             snapshots = new Snapshots(
-                    parts.sources(), parts.fleet, parts.traffic, parts.offsets, parts.groupsShare, parts.clock);
+                    parts.sources(),
+                    parts.fleet,
+                    parts.traffic,
+                    parts.waits,
+                    parts.offsets,
+                    parts.groupsShare,
+                    parts.telemetryShare,
+                    parts.clock);
             var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));
             checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
             diagnostician = new Diagnostician(

@@ -148,47 +148,6 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_restore_is_reported_with_the_time_that_is_left() {
-        metrics.restore("0_1", 300_000, 400_000, NOW.minusSeconds(5));
-        Problem problem = only(Kind.RESTORING);
-        assertThat(problem.title()).isEqualTo("1 of 6 tasks is restoring");
-        assertThat(problem.text()).isEqualTo("About 5 min left. Their partitions are not processed until then.");
-    }
-
-    @Test
-    void the_tasks_of_one_thread_are_restored_in_turn_and_threads_side_by_side() {
-        metrics.restore("0_1", 200_000, 400_000, NOW.minusSeconds(5));
-        metrics.restore("0_4", 60_000, 400_000, NOW.minusSeconds(5));
-        metrics.restore("0_5", 180_000, 180_000, NOW.minusSeconds(340));
-        Problem problem = only(Kind.RESTORING);
-        assertThat(problem.title()).isEqualTo("3 of 6 tasks are restoring");
-        assertThat(problem.text()).startsWith("About 4 min left.");
-    }
-
-    @Test
-    void a_restore_that_does_not_move_is_stuck() {
-        metrics.restore("0_4", 5_500, 7_500, NOW.minusSeconds(85));
-        Problem problem = only(Kind.RESTORE_STUCK);
-        assertThat(problem.title()).isEqualTo("Task 0_4 is stuck");
-        assertThat(problem.text())
-                .startsWith("Its restore of customers has not moved for 1 min 20 s. 5,500 records left.");
-        assertThat(problem.member()).contains("m2");
-    }
-
-    /** As reported by Kafka Streams 4.3.1 after the restore of a compacted changelog. */
-    @Test
-    void a_task_is_not_stuck_while_its_thread_restores_another_one() {
-        metrics.restore("0_4", 5_500, 7_500, NOW.minusSeconds(85));
-        metrics.restore("0_5", 300_000, 400_000, NOW.minusSeconds(5));
-        assertThat(only(Kind.RESTORING).title()).isEqualTo("1 of 6 tasks is restoring");
-
-        metrics.restore("0_1", 5_500, 7_500, NOW.minusSeconds(85));
-        assertThat(Diagnosis.of(shop(), true))
-                .extracting(Problem::title)
-                .containsExactlyInAnyOrder("1 of 6 tasks is restoring", "Task 0_1 is stuck");
-    }
-
-    @Test
     void dropped_records_are_reported_unless_they_are_few() {
         metrics.drop("0_2", 9);
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
@@ -366,7 +325,7 @@ class DiagnosisTest {
         members.add(member("m4", "shop-3"));
         Problem problem = only(Kind.UNEVEN_TASKS);
         assertThat(problem.title()).isEqualTo("2 of 4 threads have no tasks");
-        assertThat(problem.text()).contains("shop-2 and shop-3 run the same version");
+        assertThat(problem.text()).contains("They belong to shop-2 and shop-3");
         for (int spare = 5; spare < 9; spare++) {
             members.add(member("m" + spare, "shop-4"));
         }

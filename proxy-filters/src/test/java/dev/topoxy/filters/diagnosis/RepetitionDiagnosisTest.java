@@ -34,7 +34,7 @@ class RepetitionDiagnosisTest {
         processTooLong();
 
         assertThat(shop.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.title()).isEqualTo("Threads left 3 times because processing is too slow");
+            assertThat(problem.title()).isEqualTo("Threads left 3 times because they did not poll in time");
             assertThat(problem.text()).contains("offset 939 of payments, partition 0", "max.poll.interval.ms");
             assertThat(problem.command()).isPresent();
         });

@@ -4,12 +4,15 @@ import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.activity.GroupActivity;
+import dev.topoxy.filters.activity.ThreadActivity;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.GroupOffsets;
 import dev.topoxy.filters.application.Ledger;
 import dev.topoxy.filters.application.MemberLog;
 import dev.topoxy.filters.application.Norm;
 import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.application.Restores;
+import dev.topoxy.filters.broker.Obstacles;
 import dev.topoxy.filters.fleet.Fleet;
 import dev.topoxy.filters.fleet.ObservedPeriod;
 import dev.topoxy.filters.group.GroupKind;
@@ -66,6 +69,7 @@ public final class SimulatedGroup {
     private final MemberLog memberLog = new MemberLog(fleet, HeapShare.unlimited(), Clocks.wall(() -> now));
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
+    private final List<ThreadActivity> connected = new ArrayList<>();
     private int members;
     private Instant stuckSince = now;
     private Optional<GroupOffsets.Stalled> lastStall = Optional.empty();
@@ -160,6 +164,15 @@ public final class SimulatedGroup {
         running.remove(member);
     }
 
+    /** From now on, the connections of a member are known to be open. */
+    void keepConnected(Origin member) {
+        connected.add(new ThreadActivity("shop-0", "consumer", Optional.of(member.memberId()), true, List.of()));
+    }
+
+    void disconnectAll() {
+        connected.clear();
+    }
+
     void abortTransaction() {
         aborts.add(new Abort("tx-0", "shop-0", now, 0, false));
     }
@@ -194,7 +207,8 @@ public final class SimulatedGroup {
                 Ledger.EMPTY,
                 memberLog.of(name),
                 TopicUse.NONE,
-                GroupActivity.NONE,
+                new GroupActivity(connected, List.of()),
+                Restores.NONE,
                 new GroupErrors(
                         List.of(),
                         List.of(),
@@ -203,6 +217,7 @@ public final class SimulatedGroup {
                         Optional.empty(),
                         Optional.empty(),
                         List.of()),
+                Obstacles.NONE,
                 Optional.empty(),
                 Norm.NONE);
     }

@@ -13,6 +13,8 @@ import dev.topoxy.filters.testkit.Offsets;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StopDiagnosisTest {
 
@@ -100,6 +102,70 @@ class StopDiagnosisTest {
         assertThat(shop.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.text()).startsWith("It is unknown how many records wait."));
+    }
+
+    @Test
+    void a_stop_names_the_last_instance_and_the_offset() {
+        shop.leave(shop.start("pod-7-StreamThread-1-consumer", Optional.empty()));
+        shop.getStuck(0);
+        shop.pass(60);
+
+        assertThat(shop.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.text())
+                    .contains("pod-7 was the last to leave", "Unless it was stopped", "offset 939 of payments");
+            assertThat(problem.command().orElseThrow()).contains("--offset 939");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_blocked_consumer_stays_blocked_until_it_disconnects(boolean leaves) {
+        Origin member = shop.start("consumer-shop-1", Optional.empty());
+        shop.keepConnected(member);
+        shop.getStuck(0);
+        shop.pass(300);
+        if (leaves) {
+            shop.leave(member);
+        } else {
+            shop.kill(member);
+            shop.pass(20);
+        }
+
+        for (int second = 0; second < 120; second++) {
+            assertThat(shop.problems())
+                    .singleElement()
+                    .matches(Problem::isDelay)
+                    .extracting(Problem::title)
+                    .isEqualTo("Blocked at offset 939 of payments, partition 0");
+            assertThat(Diagnosis.isStopped(shop.application())).isFalse();
+            shop.pass(1);
+        }
+
+        shop.disconnectAll();
+        assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
+    }
+
+    @Test
+    void a_connection_alone_does_not_prove_that_a_silent_instance_runs() {
+        Origin member = shop.start(1, 1);
+        shop.keepConnected(member);
+        shop.kill(member);
+        shop.getStuck(0);
+        shop.pass(120);
+
+        assertThat(shop.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.kind()).isEqualTo(Kind.STOPPED);
+            assertThat(problem.text()).contains("still connected", "its host or network is down");
+        });
+    }
+
+    @Test
+    void a_consumer_that_has_unsubscribed_at_the_end_of_its_input_is_no_alarm() {
+        Origin member = shop.start("consumer-shop-1", Optional.empty());
+        shop.keepConnected(member);
+        shop.leave(member);
+        shop.pass(300);
+        assertThat(shop.found).isEmpty();
     }
 
     @Test

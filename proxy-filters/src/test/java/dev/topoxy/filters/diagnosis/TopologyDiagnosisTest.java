@@ -89,11 +89,28 @@ class TopologyDiagnosisTest {
                         List.of(
                                 new Subscription(List.of("in"), 2, List.of("a1", "a2")),
                                 new Subscription(List.of("in", "more"), 1, List.of("b1"))),
+                        topic -> true,
                         member -> Optional.of("host-" + member.charAt(0)),
                         NOW)
                 .orElseThrow();
 
         assertThat(problem.text()).startsWith("Only 1 thread of host-b reads `more`. The leader");
+        assertThat(problem.text()).contains("finish the deployment", "If they are different applications");
         assertThat(problem.member()).contains("b1");
+    }
+
+    @Test
+    void members_without_a_common_input_are_not_taken_for_versions() {
+        String internal = "shop-by-key-repartition";
+        Problem problem = TopologyDiagnosis.mixedTopologies(
+                        List.of(
+                                new Subscription(List.of("orders", internal), 1, List.of("a1")),
+                                new Subscription(List.of("clicks", internal), 1, List.of("b1"))),
+                        topic -> !topic.equals(internal),
+                        member -> Optional.empty(),
+                        NOW)
+                .orElseThrow();
+
+        assertThat(problem.text()).contains("no input in common", "its own id").doesNotContain("deployment");
     }
 }

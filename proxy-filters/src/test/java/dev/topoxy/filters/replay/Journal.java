@@ -20,6 +20,7 @@ final class Journal {
     private final Plan plan;
     private final List<Line> lines = new ArrayList<>();
     private final Map<ReplayedProxy, String> outlines = new HashMap<>();
+    private final Map<ReplayedProxy, String> activities = new HashMap<>();
     private final Map<ReplayedProxy, Set<TopicPartition>> exports = new HashMap<>();
 
     Journal(Recording recording, Plan plan) {
@@ -42,6 +43,14 @@ final class Journal {
                             + shown.problems().stream()
                                     .map(problem -> "\n            " + Shown.sentences(problem))
                                     .collect(Collectors.joining()));
+        }
+        String doing = shown.proxy().applications().activity(plan.recording()).threads().stream()
+                .flatMap(
+                        thread -> thread.now().map(span -> thread.thread() + " " + Plan.word(span.activity())).stream())
+                .collect(Collectors.joining(", "));
+        if (!doing.equals(activities.getOrDefault(shown.proxy(), ""))) {
+            activities.put(shown.proxy(), doing);
+            add(shown.at(), name + " sees " + doing);
         }
         if (!shown.exported().equals(exports.getOrDefault(shown.proxy(), Set.of()))) {
             exports.put(shown.proxy(), shown.exported());

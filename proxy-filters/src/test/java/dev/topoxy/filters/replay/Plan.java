@@ -64,6 +64,11 @@ record Plan(
                 recordedRestarts(tape));
     }
 
+    /** Returns two gateways that get the connections at random, and a viewer. */
+    static Plan balanced(Tape tape) {
+        return new Plan(tape.recording().name(), 1, withViewer(Mode.GATEWAY, 2), Rights.ALL, Store.KAFKA, List.of());
+    }
+
     /** Returns the recording of a seed, from 1. They take turns. */
     static String recordingOf(long seed, List<String> names) {
         return names.get((int) ((seed - 1) % names.size()));

@@ -84,8 +84,9 @@ final class RecordedBrokers implements BrokerQueries {
         return tape.recording().truthAt(Math.max(now, tape.lastResponse(apis, now) + TRUTH_DELAY));
     }
 
-    boolean runs(int broker) {
-        return truth().brokers().contains(broker);
+    @Override
+    public Set<Integer> runningBrokers() {
+        return whyUnavailable().isPresent() ? Set.of() : truth().brokers();
     }
 
     /** Answers a request that the proxy sends over a client's connection. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,11 +43,13 @@ final class Replay {
     private final ExportCheck exports;
     private final RestartCheck restarts;
     private final Journal journal;
+    private final Consumer<Shown> onlooker;
 
     /** The first violation of each type, in the order of time. */
     private final Map<Violation.Type, Violation> violations = new LinkedHashMap<>();
 
-    private Replay(Tape tape, Plan plan) {
+    private Replay(Tape tape, Plan plan, Consumer<Shown> onlooker) {
+        this.onlooker = onlooker;
         this.tape = tape;
         this.plan = plan;
         recording = tape.recording();
@@ -64,7 +67,12 @@ final class Replay {
     }
 
     static Replay play(Tape tape, Plan plan) {
-        Replay replay = new Replay(tape, plan);
+        return play(tape, plan, shown -> {});
+    }
+
+    /** Also passes on what each proxy shows every few seconds. */
+    static Replay play(Tape tape, Plan plan, Consumer<Shown> onlooker) {
+        Replay replay = new Replay(tape, plan, onlooker);
         try (var unused =
                 new LoggedExceptions(text -> replay.add(new Violation(replay.now(), Violation.Type.EXCEPTION, text)))) {
             replay.run();
@@ -190,6 +198,7 @@ final class Replay {
     private void look() {
         List<Shown> all = shown();
         all.forEach(journal::add);
+        all.forEach(onlooker);
 
         all.forEach(oracle::check);
         all.forEach(restarts::check);

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplayedClients {
 
+    /** The relay takes a broker for unreachable if a client has waited this long in vain, in milliseconds. */
+    private static final long NO_RESPONSE = 5_000;
+
     private record ClientKey(int instance, String clientId) {}
 
     private final Tape tape;
@@ -64,7 +67,7 @@ final class ReplayedClients {
         } else if (event instanceof Response response) {
             socket.response(tape.tripOf(response));
         } else if (event instanceof Closed closed) {
-            socket.close(closed.byClient());
+            socket.close(closed);
             sockets.remove(event.connection());
         }
     }
@@ -108,6 +111,7 @@ final class ReplayedClients {
 
         private ReplayedProxy.@Nullable Link link;
         private boolean fetchFailed;
+        private boolean isAnswered;
 
         Socket(Opened opened) {
             this.opened = opened;
@@ -140,6 +144,7 @@ final class ReplayedClients {
         }
 
         void response(RoundTrip trip) {
+            isAnswered = true;
             RoundTrip sent = Objects.requireNonNull(unanswered.remove(trip));
             if (link != null) {
                 link.response(sent);
@@ -153,9 +158,9 @@ final class ReplayedClients {
             }
         }
 
-        void close(boolean byClient) {
+        void close(Closed closed) {
             if (link != null) {
-                if (!byClient && opening.isEmpty() && !brokers.runs(opened.broker())) {
+                if (!isAnswered && (!closed.byClient() || closed.at() - opened.at() >= NO_RESPONSE)) {
                     link.refuse();
                 }
                 link.close();

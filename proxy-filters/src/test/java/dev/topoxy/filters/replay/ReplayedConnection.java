@@ -152,12 +152,13 @@ final class ReplayedConnection implements ClientConnection {
 
     /** Ends a connection for which the proxy could not connect to the broker. */
     void refuse() {
-        broker.ifPresent(known -> model.connectFailed(known, "Connection refused"));
+        model.connectFailed(broker.orElse(TestConnection.brokerWithId(Broker.BOOTSTRAP)), "Connection refused");
     }
 
     void close() {
         taps.values().forEach(Tap::release);
         filtered.values().forEach(response -> response.completeExceptionally(DisconnectException.INSTANCE));
+        observers.connectionClosed();
     }
 
     private Client clientNamed(String clientId) {

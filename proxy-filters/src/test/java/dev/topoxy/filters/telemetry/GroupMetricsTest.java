@@ -233,32 +233,10 @@ class GroupMetricsTest {
 
         Task task = current().orElseThrow().tasks().get(0);
         assertThat(task.restoreRemaining()).hasValue(300);
-        assertThat(task.restoreHighest()).hasValue(900);
-        assertThat(task.restoreMovedAt().orElseThrow())
-                .isBefore(current().orElseThrow().threads().get(0).reportedAt());
 
         now += 10 * SECOND;
         report("a", restoring(0, 0));
         assertThat(current().orElseThrow().tasks().get(0).restoreRemaining()).isEmpty();
-    }
-
-    @Test
-    void the_speed_of_a_restore_holds_between_batches_and_from_one_task_to_the_next() {
-        assertThat(restoreSpeedAfter(3_000, 9_000)).isEmpty();
-        assertThat(restoreSpeedAfter(2_000, 9_000)).hasValue(100);
-        assertThat(restoreSpeedAfter(2_000, 9_000)).hasValue(100);
-        assertThat(restoreSpeedAfter(400, 9_000)).hasValue(80);
-        assertThat(restoreSpeedAfter(0, 8_500)).hasValue(90);
-        assertThat(restoreSpeedAfter(0, 7_500)).hasValue(100);
-    }
-
-    /** Reports the remaining records of two tasks, ten seconds after the last report. */
-    private OptionalDouble restoreSpeedAfter(double first, double second) {
-        Map<SeriesKey, Double> values = new HashMap<>(restoring(first, 0));
-        values.put(SeriesKey.ofTask(ClientMetric.RESTORE_REMAINING, "0_1"), second);
-        now += 10 * SECOND;
-        report("a", values);
-        return current().orElseThrow().tasks().get(0).restoreSpeed();
     }
 
     /** As reported by Kafka Streams 4.4.0 for a window store. */

@@ -92,15 +92,7 @@ public final class ReportedMetrics implements LiveMetrics {
     }
 
     private static Task task(String task, String member) {
-        return new Task(
-                task,
-                member,
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalDouble.empty(),
-                OptionalLong.of(0),
-                OptionalDouble.of(0));
+        return new Task(task, member, OptionalLong.empty(), OptionalLong.of(0), OptionalDouble.of(0));
     }
 
     private static float[] values(DoubleUnaryOperator byMinutesAgo) {
@@ -145,21 +137,6 @@ public final class ReportedMetrics implements LiveMetrics {
                 new Lag(each.topic(), each.partition(), each.partition() == partition ? total : 0, each.memberId()));
     }
 
-    /** Has a task restore its state, on a member that restores 1,000 records per second. */
-    public void restore(String task, long remaining, long highest, Instant movedAt) {
-        tasks.replaceAll(each -> each.task().equals(task)
-                ? new Task(
-                        task,
-                        each.memberId(),
-                        OptionalLong.of(remaining),
-                        OptionalLong.of(highest),
-                        Optional.of(movedAt),
-                        OptionalDouble.of(1_000),
-                        each.dropped(),
-                        each.droppedPerMinute())
-                : each);
-    }
-
     /** Has a task drop records. */
     public void drop(String task, double perMinute) {
         drop(task, perMinute, 5_000);
@@ -172,9 +149,6 @@ public final class ReportedMetrics implements LiveMetrics {
                         task,
                         each.memberId(),
                         each.restoreRemaining(),
-                        each.restoreHighest(),
-                        each.restoreMovedAt(),
-                        each.restoreSpeed(),
                         OptionalLong.of(total),
                         OptionalDouble.of(perMinute))
                 : each);

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
@@ -35,6 +36,7 @@ public final class TrafficScene implements InstantSource {
     public static final String HOST = "10.0.0.1";
 
     public final Traffic traffic;
+    private Feature observers;
     private long millis = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
 
     public TrafficScene() {
@@ -43,6 +45,7 @@ public final class TrafficScene implements InstantSource {
 
     public TrafficScene(HeapShare share) {
         traffic = new Traffic(share, () -> millis * 1_000_000, this);
+        observers = traffic;
     }
 
     @Override
@@ -77,8 +80,13 @@ public final class TrafficScene implements InstantSource {
         return traffic.topicUse(group).orElse(TopicUse.NONE);
     }
 
+    /** Lets another feature observe the connections that are opened from now on. */
+    public void alsoObserveWith(Feature feature) {
+        observers = Feature.inOrder(List.of(feature, observers));
+    }
+
     public RelayedConnection connect(String clientId, String user, String address) {
-        return new RelayedConnection(traffic, clientId, user, address);
+        return new RelayedConnection(observers, clientId, user, address);
     }
 
     /** Starts a Streams process with the default client id, which logs in as {@code alice}. */

@@ -14,13 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.activity.ActivityTracker;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.TrafficScene;
 import dev.topoxy.filters.testkit.TrafficScene.Instance;
 import dev.topoxy.filters.traffic.TopicUse.Kind;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -79,22 +79,6 @@ class TrafficTest {
                         "totals WRITTEN");
         assertThat(use.size("shop-a-changelog").orElseThrow().partitions()).isEqualTo(3);
         assertThat(use.adminSeen()).contains(scene.instant());
-    }
-
-    @Test
-    void the_fetches_of_a_restore_consumer_show_its_progress_until_they_end() {
-        FetchRequestData request = new FetchRequestData()
-                .setTopics(List.of(new FetchRequestData.FetchTopic()
-                        .setTopic("log")
-                        .setPartitions(List.of(new FetchRequestData.FetchPartition().setFetchOffset(400)))));
-        Runnable fetch = shop.restoreConsumer.exchange(request, fetched("log", 1000, NONE), 12);
-        fetch.run();
-        fetch.run();
-        fetch.run();
-
-        assertThat(scene.topicUse("shop").restores()).containsExactly(new TopicUse.Restore("log", 0, 400, 1000));
-        scene.pass(20);
-        assertThat(scene.topicUse("shop").restores()).isEmpty();
     }
 
     @Test
@@ -172,7 +156,12 @@ class TrafficTest {
         describe(shop.admin, "totals", partitions);
         scene.start("shop").join().write("elsewhere", MESSAGE_TOO_LARGE);
         RelayedConnection stranger = scene.connect("rdkafka", "bob", HOST);
+        var activity = new ActivityTracker(scene.traffic.attribution(), HeapShare.unlimited(), System::nanoTime);
+        scene.alsoObserveWith(activity);
+        TrafficScene.Instance measured = scene.start("shop").join();
         Runnable[] exchanges = {
+            measured.consumer.exchange(new FetchRequestData(), fetched("orders", 5, results), fetchVersion),
+            measured.producer.exchange(produce("shop-1"), produced("totals", 5, results), produceVersion),
             shop.consumer.exchange(new FetchRequestData(), fetched("orders", 5, results), fetchVersion),
             shop.consumer.exchange(new FetchRequestData(), fetched("totals", 5, results), fetchVersion),
             shop.restoreConsumer.exchange(new FetchRequestData(), fetched("totals", 5, results), fetchVersion),
@@ -189,6 +178,9 @@ class TrafficTest {
         // The first rounds have news, and load classes.
         assertThat(LongStream.range(0, 4).map(round -> allocatedBy(all)).min()).hasValue(0);
         assertThat(scene.topicUse("shop").topics(Kind.READ)).containsExactly("orders", "totals");
+        activity.sample();
+        assertThat(activity.waits("shop").orElseThrow().brokers().get(0).responses())
+                .isPositive();
         assertThat(scene.traffic.transactions().ownerOf("totals", partitions - 1, 5))
                 .isPresent();
     }

@@ -1,0 +1,45 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Restore;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stores that one thread brings up to date for one purpose.
+ *
+ * @param thread null for global tables
+ * @param remaining offsets, of which a compacted topic has more than records
+ */
+public record RestoreEntry(
+        String role,
+        String instance,
+        @Nullable Integer thread,
+        @Nullable String member,
+        Instant since,
+        List<String> stores,
+        List<String> tasks,
+        long remaining,
+        double progress,
+        @Nullable Long timeLeftMs,
+        boolean stuck,
+        String reason) {
+
+    static RestoreEntry of(Restore restore) {
+        return new RestoreEntry(
+                Records.word(restore.role()),
+                restore.instance(),
+                Numbers.boxed(restore.thread()),
+                restore.member().orElse(null),
+                restore.since().truncatedTo(ChronoUnit.SECONDS),
+                restore.stores(),
+                restore.tasks(),
+                restore.remaining(),
+                Restore.percent(restore.parts()) / 100.0,
+                Numbers.millis(restore.timeLeft()),
+                restore.isStuck(),
+                Records.word(restore.reason()));
+    }
+}

@@ -1,0 +1,38 @@
+package dev.topoxy.app.api;
+
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.activity.ThreadActivity;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a stream thread or a consumer has done in the last minutes.
+ *
+ * @param spans oldest first, so that the last one is its present activity
+ */
+public record ThreadEntry(
+        String instance, String thread, @Nullable String member, List<ActivitySpan> spans) {
+
+    /**
+     * A time with one main activity.
+     *
+     * @param broker the node id of the broker that the thread waits for, or that throttles it
+     */
+    public record ActivitySpan(
+            Instant from,
+            Instant to,
+            String activity,
+            @Nullable Integer broker) {}
+
+    static ThreadEntry of(ThreadActivity thread) {
+        return new ThreadEntry(
+                thread.instance(),
+                thread.thread(),
+                thread.member().orElse(null),
+                thread.spans().stream()
+                        .map(span -> new ActivitySpan(
+                                span.from(), span.to(), Records.word(span.activity()), Numbers.boxed(span.broker())))
+                        .toList());
+    }
+}

@@ -1,0 +1,31 @@
+package dev.topoxy.filters.testkit;
+
+import dev.topoxy.filters.application.WaitSource;
+import dev.topoxy.filters.restore.ChangelogReader;
+import dev.topoxy.filters.restore.ChangelogReader.Owner;
+import dev.topoxy.filters.restore.ChangelogReader.Read;
+import dev.topoxy.filters.restore.GroupReaders;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The global table of an instance that has not joined its group yet. */
+public final class GlobalTables implements WaitSource {
+
+    private volatile GroupReaders readers = GroupReaders.NONE;
+
+    /** Lets the instance stand at an offset since some time. */
+    public GlobalTables loading(long position, long end, Instant since) {
+        Owner owner = new Owner("shop-9", 0, false, "10.0.0.9", "alice");
+        Read read = new Read("rates", 0, 0, 0, position, position, end, since, since);
+        readers = new GroupReaders(
+                List.of(new ChangelogReader(owner, "shop-9", List.of(read), List.of(), Optional.empty())),
+                Optional.empty());
+        return this;
+    }
+
+    @Override
+    public GroupReaders readers(String groupId) {
+        return readers;
+    }
+}
