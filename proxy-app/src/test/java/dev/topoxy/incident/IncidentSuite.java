@@ -46,15 +46,19 @@ public final class IncidentSuite {
     private static final ClusterSpec THREE_BROKERS = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withNodes(0, 1, 2)
             .withOnlyController(0)
+            .withLinks()
             .withProperty("min.insync.replicas", "2");
 
     /** Those that take longest start first. */
     static final List<Incident> ALL = Stream.of(
                     SlowRhythms.ALL,
                     QuietSituations.ALL,
+                    RestoreSituations.ALL,
                     BrokerIncidents.ALL,
+                    NetworkIncidents.ALL,
                     GroupIncidents.ALL,
                     OffsetIncidents.ALL,
+                    AmbiguousIncidents.ALL,
                     LoopIncidents.ALL,
                     OldClientIncidents.ALL,
                     SettingIncidents.ALL)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.Topology;
@@ -31,6 +32,7 @@ final class Instance {
     private final Watch watch;
     private final ClientTap tap;
     private volatile @Nullable KafkaStreams running;
+    private Consumer<KafkaStreams> listeners = streams -> {};
     private int restarts;
 
     Instance(Supplier<Topology> topology, Properties settings, OnFailure onFailure, Watch watch, ClientTap tap) {
@@ -39,6 +41,11 @@ final class Instance {
         this.onFailure = onFailure;
         this.watch = watch;
         this.tap = tap;
+    }
+
+    /** Sets what adds listeners before each start from now on. */
+    synchronized void listenWith(Consumer<KafkaStreams> value) {
+        listeners = value;
     }
 
     /** Starts the instance, after stopping it if necessary. */
@@ -62,6 +69,7 @@ final class Instance {
                 new Thread(() -> restart(streams), "restart").start();
             }
         });
+        listeners.accept(streams);
         running = streams;
         streams.start();
     }
@@ -78,6 +86,10 @@ final class Instance {
 
     private synchronized Duration nextBackoff() {
         return FIRST_BACKOFF.multipliedBy(Math.min(++restarts, MAX_BACKOFF_STEPS));
+    }
+
+    void pause() {
+        requireNonNull(running).pause();
     }
 
     void addThread() {

@@ -41,6 +41,8 @@ final class LoopIncidents {
             Incident.of("slow-record-b", CLASSIC, LoopIncidents::recordTakesTooLong),
             Incident.of("crashes-with-progress", STREAMS, LoopIncidents::crashesAgainAndAgain),
             Incident.of("poison-consumer", CLASSIC, LoopIncidents::plainConsumerRestartsAtOneRecord),
+            Incident.of("rebalances-a", CLASSIC, LoopIncidents::otherInstanceHoldsUpEachRebalance),
+            Incident.of("rebalances-b", CLASSIC.exactlyOnce(), LoopIncidents::otherInstanceHoldsUpEachRebalance),
             Incident.of("rollbacks", CLASSIC, LoopIncidents::listenerRollsBackOneRecord));
 
     private static final String POISON = "poison";
@@ -157,6 +159,20 @@ final class LoopIncidents {
 
         leaks.set(false);
         scene.expectRecovery();
+    }
+
+    /** Each rebalance waits for the member that was killed last, until its session ends. */
+    private static void otherInstanceHoldsUpEachRebalance(Scene scene) throws Exception {
+        scene.settings.put("client.id", "steady");
+        scene.run(scene.copying());
+        scene.settings.put("client.id", "flaky");
+        for (int round = 0; round < 4; round++) {
+            Instance flaky = scene.add(scene.copying());
+            Awaitility.await().atMost(Scene.PATIENCE).until(() -> flaky.state() == KafkaStreams.State.RUNNING);
+            // Its end waits for the network that it has lost.
+            new Thread(flaky::kill, "kill").start();
+        }
+        scene.watch.tolerateAlarms();
     }
 
     private static void plainConsumerRestartsAtOneRecord(Scene scene) throws Exception {

@@ -19,6 +19,7 @@ final class OffsetIncidents {
 
     static final List<Incident> ALL = List.of(
             Incident.ofLag("slow-processor", STREAMS, OffsetIncidents::processorIsTooSlow),
+            Incident.ofLag("slow-transactional", CLASSIC.exactlyOnce(), OffsetIncidents::processorIsTooSlow),
             Incident.ofLag("blocked-processor", CLASSIC, OffsetIncidents::processorNeverReturns),
             Incident.ofLag("open-transaction", STREAMS.exactlyOnce(), OffsetIncidents::transactionStaysOpen),
             Incident.ofLag("closed-a", STREAMS.times(3), OffsetIncidents::applicationIsClosed),

@@ -27,11 +27,24 @@ final class SettingIncidents {
             Incident.of("replication-factor", CLASSIC, SettingIncidents::replicationFactorIsTooHigh),
             Incident.of(
                     "long-transaction-timeout", CLASSIC.exactlyOnce(), SettingIncidents::transactionTimeoutIsTooLong),
+            Incident.of("throttled-transactional", STREAMS.exactlyOnce(), SettingIncidents::quotaDelaysTransactions),
             Incident.of("uneven-join", STREAMS, SettingIncidents::joinedTopicsDiffer));
 
     private SettingIncidents() {}
 
     private static void quotaIsTooLow(Scene scene) throws Exception {
+        lowerQuota(scene);
+        scene.watch.expect("throttled", "quota");
+    }
+
+    /** Some of them time out, so either problem may lead. */
+    private static void quotaDelaysTransactions(Scene scene) throws Exception {
+        lowerQuota(scene);
+        scene.watch.pass(Duration.ofSeconds(150));
+        scene.watch.tolerateAlarms();
+    }
+
+    private static void lowerQuota(Scene scene) throws Exception {
         scene.settings.put("client.id", scene.name);
         scene.run(builder -> builder.<String, String>stream(scene.input)
                 .mapValues(value -> value.repeat(200))
@@ -45,7 +58,6 @@ final class SettingIncidents {
                         producer, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 3_000.0)))))
                 .all()
                 .get();
-        scene.watch.expect("throttled", "quota");
     }
 
     private static void instancesShareTheirId(Scene scene) throws Exception {

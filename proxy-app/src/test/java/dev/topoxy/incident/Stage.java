@@ -6,9 +6,11 @@ import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.incident.Setup.Route;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;
+import dev.topoxy.testkit.FaultyLink;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,11 +18,13 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +58,9 @@ final class Stage implements AutoCloseable {
 
     private final Map<String, String> proxyEnvironment;
 
+    /** The networks between the proxy of {@link Route#PROXY} and each broker, if the cluster has links. */
+    private final Map<Integer, FaultyLink> links = new HashMap<>();
+
     private final Map<Route, List<Proxy>> routes = new EnumMap<>(Route.class);
     private final List<Proxy> started = new CopyOnWriteArrayList<>();
 
@@ -67,11 +74,27 @@ final class Stage implements AutoCloseable {
         this.proxyEnvironment = proxyEnvironment;
         cluster = KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false"));
         Coordinators.awaitReady(cluster);
+        if (spec.linked()) {
+            cluster.brokers().forEach(broker -> links.put(broker.nodeId(), linkTo(broker)));
+        }
         admin = cluster.admin();
         // The input must outlast an outage of the brokers.
         producer = producer(Map.of("delivery.timeout.ms", Integer.MAX_VALUE));
         // The applications fail on purpose. Each scene reports their exceptions.
         CLIENT_LOG.setLevel(Level.OFF);
+    }
+
+    private static FaultyLink linkTo(KafkaBroker broker) {
+        try {
+            return FaultyLink.before(broker);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the network between the proxy and a broker. Only a scene with its own cluster has one. */
+    FaultyLink link(int broker) {
+        return Objects.requireNonNull(links.get(broker));
     }
 
     /** Records the scenes that are created from now on, instead of checking what the proxies say. */
@@ -98,7 +121,12 @@ final class Stage implements AutoCloseable {
 
     synchronized List<Proxy> proxies(Route route) {
         return routes.computeIfAbsent(route, first -> switch (route) {
-            case PROXY -> List.of(start("proxy", KafkaBroker.INTERNAL, Mode.GATEWAY, proxyEnvironment));
+            case PROXY ->
+                List.of(start(
+                        "proxy",
+                        links.isEmpty() ? KafkaBroker.INTERNAL : KafkaBroker.LINKED,
+                        Mode.GATEWAY,
+                        proxyEnvironment));
             case SECURED -> List.of(start("secured", KafkaBroker.CLIENT, Mode.GATEWAY, Map.of()));
             case SIDECARS ->
                 List.of(
@@ -153,6 +181,7 @@ final class Stage implements AutoCloseable {
         producer.close(Duration.ZERO);
         admin.close(Duration.ZERO);
         started.forEach(proxy -> proxy.process().kill9());
+        links.values().forEach(link -> Utils.closeQuietly(link, "link"));
         cluster.close();
         CLIENT_LOG.setLevel(CLIENT_LOG_LEVEL);
     }

@@ -40,6 +40,8 @@ final class ClassicAppMain {
         write(directory.resolve(DESCRIPTION), topology.describe().toString());
         KafkaStreams streams = new KafkaStreams(topology, settings);
         streams.setUncaughtExceptionHandler((Throwable failure) -> StreamThreadExceptionResponse.SHUTDOWN_CLIENT);
+        streams.setGlobalStateRestoreListener(
+                new SlowRestore(Long.parseLong(settings.getProperty(SlowRestore.SETTING, "0"))));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> streams.close(Duration.ofSeconds(20))));
         streams.start();
         while (streams.state() != KafkaStreams.State.ERROR) {

@@ -1,0 +1,60 @@
+package dev.topoxy.filters.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.activity.Activity;
+import dev.topoxy.filters.activity.GroupActivity;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecordedActivitiesTest {
+
+    private static final Duration PERIOD = Duration.ofSeconds(50);
+
+    /** The period ends at the given second of the recording. */
+    @ParameterizedTest
+    @CsvSource({
+        "quiet-topic, 120, IDLE",
+        "standby-balance, 200, IDLE",
+        "slow-processor, 200, PROCESSING",
+        "slow-transactional, 200, PROCESSING",
+        "blocked-processor, 200, PROCESSING",
+        "slow-broker-a, 180, WAITING_FOR_BROKER",
+        "slow-broker-b, 180, WAITING_FOR_BROKER",
+        "quota, 180, THROTTLED",
+        "throttled-transactional, 180, THROTTLED",
+        "restore-2.8, 160, RESTORING",
+        "restore-3.9, 160, RESTORING",
+        "restore-4.4, 160, RESTORING",
+        "restore-transactional, 160, RESTORING",
+        "global-table, 160, LOADING_GLOBAL_TABLE",
+        "rebalances-a, 150, REBALANCING",
+        "rebalances-b, 150, REBALANCING",
+        "rollbacks, 160, REFETCHING",
+    })
+    void every_proxy_shows_the_main_activity_and_no_other(String recording, int second, Activity expected) {
+        Tape tape = Tape.named(recording);
+        for (Plan plan : List.of(Plan.asRecorded(tape), Plan.balanced(tape))) {
+            Map<Integer, GroupActivity> byProxy = new HashMap<>();
+            Replay.play(tape, plan, shown -> {
+                if (shown.at() <= second * 1_000L) {
+                    byProxy.put(
+                            shown.proxy().number(), shown.proxy().applications().activity(recording));
+                }
+            });
+
+            Instant from = tape.recording().start().plusSeconds(second).minus(PERIOD);
+            assertThat(byProxy).hasSameSizeAs(plan.proxies());
+            byProxy.forEach((proxy, activity) -> assertThat(activity.threads().stream()
+                            .map(thread -> thread.mainSince(from))
+                            .filter(main -> main != Activity.UNKNOWN))
+                    .as("%s of %s", plan.nameOf(proxy), plan)
+                    .containsOnly(expected));
+        }
+    }
+}
