@@ -19,6 +19,25 @@ abstract class MembersCases extends PageCases {
         awaitCount(8, ".instances .task:not(.standby)");
         awaitText(".instances .instance", "shop-0");
         awaitText(".timeline", "shop-1");
+        awaitText(".activity", "shop-1 StreamThread-2");
+        assertQuiet();
+    }
+
+    @Test
+    void an_instance_that_has_not_joined_shows_what_it_loads_and_a_waiting_thread_its_broker() {
+        open("");
+        String properties = """
+                {cluster: 'prod-eu', params: {}, app: {
+                  application: 'shop', time: '2026-01-01T00:10:00Z', instances: {seen: 0}, members: [], rebalances: [],
+                  restores: [{role: 'global', instance: '<b>shop-9', stores: ['rates'], remaining: 900, progress: 0.25,
+                    timeLeftMs: 240000, reason: 'no_state'}],
+                  brokers: [{broker: 2, address: 'b:9092', responseMs: 2000, overdueMs: 0}],
+                  threads: [{instance: 'shop-0', thread: 'StreamThread-1', spans: [
+                    {from: '2026-01-01T00:05:00Z', to: '2026-01-01T00:10:00Z', activity: 'waiting_for_broker', broker: 2}]}]}}
+                """;
+        assertThat(rendered("views/members.js", "Members", properties))
+                .containsSubsequence("<b>shop-9", "rates", "Starting", "no local state", "about 4")
+                .containsSubsequence("shop-0", "Waiting for broker 2", "Broker 2 (b:9092): 2000");
         assertQuiet();
     }
 

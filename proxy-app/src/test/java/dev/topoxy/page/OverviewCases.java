@@ -19,6 +19,7 @@ abstract class OverviewCases extends PageCases {
         awaitCount(4, ".application-table tbody tr");
         browser.await("/\\d/.test(document.querySelector('tr:has([href$=\"/shop\"]) .lag + .number')?.textContent)");
         String time = text(".live .time");
+        assertThat(time).matches("[\\d:]{8} UTC([+-][\\d:]+)?");
         browser.await("document.querySelector('.live .time').textContent !== '" + time + "'");
         // These clients send no metrics, but their offsets show the lag.
         for (String name : List.of("ledger", "mailer")) {
@@ -73,6 +74,24 @@ abstract class OverviewCases extends PageCases {
                         "{cluster: 'prod-eu', route: {params: {}}, live: {data: {total: 0, complete: false}}}"))
                 .contains("not complete")
                 .doesNotContain("bootstrap.servers");
+        assertQuiet();
+    }
+
+    @Test
+    void a_broker_that_several_applications_suffer_from_is_named_once() {
+        open("");
+        String properties = """
+            {cluster: 'prod-eu', route: {params: {}}, live: {data: {total: 3, complete: true, counts: {warning: 3},
+              time: '2026-01-01T00:10:00Z', sharedProblems: [{title: 'Broker 2 is slow', applications: ['a', 'b']}],
+              applications: [['a', 'Broker 2 is slow'], ['b', 'Broker 2 is slow'], ['c', 'Throttled']].map(
+                ([application, title]) => ({application, status: 'warning', instances: {seen: 1},
+                  problems: [{kind: 'any', title, text: 'Why.', since: '2026-01-01T00:09:00Z'}]}))}}}
+            """;
+        String shown = rendered("views/overview.js", "Overview", properties);
+
+        assertThat(shown.substring(0, shown.indexOf("All applications")))
+                .containsOnlyOnce("Broker 2 is slow")
+                .contains("Also in b.", "Throttled");
         assertQuiet();
     }
 

@@ -1,7 +1,7 @@
 import {html, useState} from '../lib/preact.js';
 import {setToken} from '../lib/api.js';
 import {useCaller} from '../lib/caller.js';
-import {clock} from '../lib/format.js';
+import {clock, zone} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href, navigate} from '../lib/router.js';
 import {withStorage} from '../lib/storage.js';
@@ -88,7 +88,7 @@ export function TopBar({clusters, cluster, route, live}) {
       </button>
       <span class="live ${className}">
         <span role="status"><span class="beat" aria-hidden="true" /><span class="text">${text}</span></span>
-        ${live.data && html`<span class="time quiet number">${clock(live.receivedAt, true)}</span>`}
+        ${live.data && html`<span class="time quiet number">${clock(live.receivedAt, true)} ${zone(live.receivedAt)}</span>`}
       </span>
       <${Account} />
       <button class="icon-button" type="button" aria-label="Switch between light and dark" onClick=${switchTheme}>

@@ -66,6 +66,13 @@ export function clock(time, withSeconds = false) {
   return parts.map(part => String(part).padStart(2, '0')).join(':');
 }
 
+/** Returns the time zone of the browser, in which the page shows all times: UTC, UTC+1, UTC-3:30. */
+export function zone(time) {
+  const east = -new Date(time).getTimezoneOffset();
+  const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.abs(east) % 60];
+  return east === 0 ? 'UTC' : `UTC${east < 0 ? '-' : '+'}${hours}${minutes === 0 ? '' : ':' + minutes}`;
+}
+
 function daysBetween(time, now) {
   return Math.round((new Date(now).setHours(0, 0, 0, 0) - new Date(time).setHours(0, 0, 0, 0)) / DAY);
 }

@@ -5,6 +5,7 @@ import {instanceId} from '../lib/members.js';
 import {encode, readable} from '../lib/names.js';
 import {LiveNumbers} from '../lib/numbers.js';
 import {setParams} from '../lib/router.js';
+import {Activity, Restores} from '../components/activity.js';
 import {Icon, Mark} from '../components/icons.js';
 import {Main} from '../components/main.js';
 import {State} from '../components/state.js';
@@ -232,9 +233,11 @@ export function Members({cluster, app, params}) {
   const isConsumer = app.kind === 'consumer';
   if (app.members.length === 0) {
     return html`
-      <${Main} class="page">
+      <${Main} class="page members">
         <div class="card message"><h2>No members</h2>
-          <p>No instance of this application is ${app.discovered ? 'in its group' : 'connected through this proxy'}.</p></div>
+          <p>No instance of this application is ${app.discovered || app.threads ? 'in its group' : 'connected through this proxy'}.</p></div>
+        <${Restores} app=${app} />
+        <${Activity} app=${app} />
         ${app.rebalances.length > 0 && html`<${Rebalances} rebalances=${app.rebalances} now=${now} kind=${app.kind} />`}
       </${Main}>`;
   }
@@ -254,6 +257,8 @@ export function Members({cluster, app, params}) {
       ${app.nextProbe !== undefined && html`
         <p class="soft">Some standby tasks are warming up. Kafka Streams checks at ${clock(app.nextProbe)} whether they can
           become active.</p>`}
+      <${Restores} app=${app} />
+      <${Activity} app=${app} />
       <div class="section-head">
         <h2>${app.discovered ? 'Rebalances are unknown until the application connects through Topoxy'
           : `${recent.length === 0 ? 'No rebalances' : plural(recent.length, 'rebalance')} since ${clock(now - minutes * 60_000)}`}</h2>

@@ -71,7 +71,7 @@ function isFallingBehind(app) {
   return app.problems.some(problem => problem.kind === 'falling_behind') || (app.status === 'critical' && app.lagOverdue > 0);
 }
 
-function Problem({cluster, app, now}) {
+function Problem({cluster, app, alike, now}) {
   const [first, ...others] = app.problems;
   const affected = (first.affects ?? []).map(name => readable(name, 60));
   const [summary] = first.text.split(/(?<=\.) /);
@@ -83,7 +83,7 @@ function Problem({cluster, app, now}) {
       <a class="application" href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a>
       <p>
         <b><${Sentence} text=${problemTitle(first, app)} /></b>
-        <${Sentence} text=${text} />
+        <${Sentence} text=${alike.length === 0 ? text : `Also in ${listing(alike)}. ${summary}`} />
       </p>
       <div class="also">
         ${others.slice(0, 2).map(problem => html`<span class="chip ${problem.effect ? '' : problem.severity}">
@@ -97,15 +97,25 @@ function Problem({cluster, app, now}) {
     </li>`;
 }
 
-function Problems({cluster, applications, now}) {
+/** Returns one entry for the applications that have the same problem with the brokers or with Topoxy. It leads to the first. */
+function onceEach(applications, shared) {
+  return applications.flatMap(app => {
+    const names = shared.find(problem => problem.applications.includes(app.application))?.applications ?? [];
+    const [first, ...others] = applications.filter(each => each === app || names.includes(each.application));
+    return first === app ? [{app, alike: others.map(({application}) => readable(application, 60))}] : [];
+  });
+}
+
+function Problems({cluster, applications, shared = [], now}) {
   const [all, setAll] = useState(false);
-  const shown = all || applications.length === PROBLEMS_SHOWN + 1 ? applications : applications.slice(0, PROBLEMS_SHOWN);
+  const entries = onceEach(applications, shared);
+  const shown = all || entries.length === PROBLEMS_SHOWN + 1 ? entries : entries.slice(0, PROBLEMS_SHOWN);
   return html`
     <ol class="card problem-list" aria-label="Needs attention, most urgent first">
-      ${shown.map(app => html`<${Problem} key=${app.application} cluster=${cluster} app=${app} now=${now} />`)}
-      ${shown.length < applications.length && html`
+      ${shown.map(({app, alike}) => html`<${Problem} key=${app.application} cluster=${cluster} app=${app} alike=${alike} now=${now} />`)}
+      ${shown.length < entries.length && html`
         <li class="more" key=""><button class="link" type="button" onClick=${() => setAll(true)}>
-          Show ${applications.length - shown.length} more
+          Show ${entries.length - shown.length} more
         </button></li>`}
     </ol>`;
 }
@@ -285,7 +295,7 @@ export function Overview({cluster, route, live}) {
             </button>`)}
         </div>
       </div>
-      ${urgent.length > 0 && html`<${Problems} cluster=${cluster} applications=${urgent} now=${now} />`}
+      ${urgent.length > 0 && html`<${Problems} cluster=${cluster} applications=${urgent} shared=${data.sharedProblems} now=${now} />`}
       <div class="list-head">
         <h2>${filter === undefined ? 'All applications' : STATUS[filter]} <span
             class="quiet number">${applications.length}</span></h2>

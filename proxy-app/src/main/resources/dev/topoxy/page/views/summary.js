@@ -101,7 +101,7 @@ export function Summary({cluster, app}) {
         </${Panel}>
         <${Inputs} app=${app} cluster=${cluster} />
         <p class="footnote">
-          Records count as behind until their offsets are committed.${hasEstimates && ' A tilde (~) marks an estimate.'}
+          Records count as behind until their offsets are committed. Coloured bands mark problems.${hasEstimates && ' A tilde (~) marks an estimate.'}
         </p>
       </div>
       <div>
