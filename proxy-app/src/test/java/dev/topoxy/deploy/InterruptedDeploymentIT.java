@@ -91,6 +91,10 @@ class InterruptedDeploymentIT {
             if (!step.isOldVersionRunning() || old.size() > 1) {
                 old.get(0).close();
             }
+            if (old.size() > 1) {
+                // Brokers do not repeat an assignment that was lost, so the fault must not come while tasks move.
+                orders.awaitProgress();
+            }
             breakpoint.ifPresent(Breakpoint::awaitReached);
             orders.produce();
         }

@@ -133,7 +133,7 @@ class SlowReadersIT {
         try (ProxyProcess proxy = proxy("no-direct-memory", "-XX:MaxDirectMemorySize=24m");
                 RawClient quick = RawClient.connect(listen)) {
             quick.apiVersions(API_VERSIONS);
-            try (SlowReaders slow = SlowReaders.begin(listen, readers, TOPIC)) {
+            try (SlowReaders slow = SlowReaders.beginOneByOne(listen, readers, TOPIC)) {
                 Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> closed("shed") > 0);
                 long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
                 while (System.nanoTime() < end) {

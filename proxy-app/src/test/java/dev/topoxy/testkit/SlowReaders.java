@@ -25,16 +25,37 @@ public final class SlowReaders implements AutoCloseable {
 
     private SlowReaders() {}
 
+    /** Starts all readers at once. */
     public static SlowReaders begin(String address, int count, String topic) throws IOException {
+        return begin(address, count, topic, false);
+    }
+
+    /** Starts each reader when the response to the previous one has begun, so that they never outpace the proxy. */
+    public static SlowReaders beginOneByOne(String address, int count, String topic) throws IOException {
+        return begin(address, count, topic, true);
+    }
+
+    private static SlowReaders begin(String address, int count, String topic, boolean waitsForEach) throws IOException {
         SlowReaders readers = new SlowReaders();
         for (int i = 0; i < count; i++) {
             RawClient client = RawClient.over(narrowSocket(address), "slow-reader");
             readers.clients.add(client);
             client.apiVersions(3);
             client.send(wholeOf(topic), FETCH_VERSION);
+            if (waitsForEach) {
+                awaitResponse(client);
+            }
         }
         readers.reading = CompletableFuture.runAsync(readers::readOn);
         return readers;
+    }
+
+    private static void awaitResponse(RawClient client) {
+        try {
+            client.socket().getInputStream().readNBytes(1);
+        } catch (IOException e) {
+            // The proxy has closed the connection.
+        }
     }
 
     /** Connects a socket with a small receive buffer. */
