@@ -37,6 +37,18 @@ abstract class DrawingCases extends PageCases {
     }
 
     @Test
+    void the_toolbar_covers_no_part_of_a_whole_drawing() {
+        browser.emulateScreen(1440, 600, false);
+        open(application("shop", "/topology"));
+        browser.await(inView(".topology", ".topic"));
+        browser.await("""
+            [...document.querySelectorAll('.drawing .topic')].every(topic =>
+              topic.getBoundingClientRect().bottom <= document.querySelector('.stage .tools').getBoundingClientRect().top)\
+            """);
+        assertQuiet();
+    }
+
+    @Test
     void a_drawing_opens_whole_or_with_its_problem_in_view() {
         open(application("shop", "/topology"));
         browser.await(inView(".topology", ".topic"));

@@ -20,6 +20,7 @@ import org.eclipse.elk.alg.layered.graph.Layer;
 import org.eclipse.elk.alg.layered.graph.transform.ElkGraphTransformer;
 import org.eclipse.elk.alg.layered.options.LayerConstraint;
 import org.eclipse.elk.alg.layered.options.LayeredOptions;
+import org.eclipse.elk.alg.layered.options.LayeringStrategy;
 import org.eclipse.elk.core.data.LayoutMetaDataService;
 import org.eclipse.elk.core.math.ElkPadding;
 import org.eclipse.elk.core.math.KVector;
@@ -53,6 +54,12 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
     private static final int FRAME_WIDTH = 250;
     private static final int FRAME_HEIGHT = 60;
     private static final ElkPadding FRAME_PADDING = new ElkPadding(38, 16, 16, 16);
+
+    /** About as many as stay legible on a laptop. */
+    private static final int BOXES_PER_ROW = 6;
+
+    /** A link needs a node in each row that it passes, so larger graphs get longer rows instead of more. */
+    private static final int WRAPPED_ROWS = 6;
 
     /** Space for a text like "11.8 k/s". */
     private static final int TEXT_WIDTH = 56;
@@ -142,6 +149,7 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
                 2L * (graph.frames() + graph.boxes().size()) + graph.links().size() * 4L / 3);
         ElkNode root = ElkGraphUtil.createGraph();
         configure(root);
+        wrapWideRows(root, graph);
         for (int i = 0; i < graph.frames(); i++) {
             frames.add(frame(root));
         }
@@ -166,6 +174,15 @@ public final class ElkLayout implements BiFunction<Graph, Integer, Layout> {
         }
         transformer.applyLayout(layered);
         return result(root, graph);
+    }
+
+    /** Spreads the many readers of one topic over a few rows. In one row, they would be too small to read. */
+    private static void wrapWideRows(ElkNode root, Graph graph) {
+        int perRow = Math.max(BOXES_PER_ROW, graph.boxes().size() / WRAPPED_ROWS);
+        if (graph.frames() == 0 && graph.mostLinksFromOneBox() > perRow) {
+            root.setProperty(LayeredOptions.LAYERING_STRATEGY, LayeringStrategy.COFFMAN_GRAHAM);
+            root.setProperty(LayeredOptions.LAYERING_COFFMAN_GRAHAM_LAYER_BOUND, perRow);
+        }
     }
 
     private static ElkNode frame(ElkNode root) {

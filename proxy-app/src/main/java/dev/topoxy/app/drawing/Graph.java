@@ -1,6 +1,7 @@
 package dev.topoxy.app.drawing;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * A graph that has to be laid out: boxes of a known size, links between them, and frames around some of the boxes. The
@@ -65,5 +66,14 @@ public record Graph(int frames, List<Box> boxes, List<Link> links) {
     public Graph {
         boxes = List.copyOf(boxes);
         links = List.copyOf(links);
+    }
+
+    /** Public, because ELK's side has another class loader. */
+    public long mostLinksFromOneBox() {
+        return links.stream()
+                .collect(Collectors.groupingBy(link -> link.from.box, Collectors.counting()))
+                .values()
+                .stream()
+                .reduce(0L, Math::max);
     }
 }

@@ -65,15 +65,15 @@ export class Camera {
   wholeScale() {
     const room = size => Math.max(1, size - 40);
     const {width, height} = this.drawing;
-    return Math.min(room(this.svg.clientWidth) / width, room(this.svg.clientHeight) / height, 1.15);
+    return Math.min(room(this.svg.clientWidth) / width, room(this.svg.clientHeight - BUTTONS_HEIGHT) / height, 1.15);
   }
 
-  /** Shows the whole drawing. */
+  /** Shows the whole drawing, above the buttons. */
   fit() {
     const {clientWidth: width, clientHeight: height} = this.svg;
     this.scale = this.wholeScale();
     this.x = (width - this.drawing.width * this.scale) / 2;
-    this.y = (height - this.drawing.height * this.scale) / 2;
+    this.y = (height - BUTTONS_HEIGHT - this.drawing.height * this.scale) / 2;
     this.place();
   }
 

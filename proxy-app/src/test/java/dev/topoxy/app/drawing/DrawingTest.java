@@ -287,4 +287,22 @@ class DrawingTest {
                 .startsWith("&lt;img")
                 .doesNotContain("<", ">", "\u0000", "\u202e", "@here", "](", "://");
     }
+
+    @Test
+    void the_many_readers_of_a_topic_are_spread_over_rows() {
+        Diagram lineage = new Diagram();
+        int topic = lineage.shape(
+                new Diagram.Shape(Diagram.Kind.TOPIC, "orders", "", OptionalInt.empty(), Diagram.Mark.NONE));
+        for (int i = 0; i < 18; i++) {
+            var reader = new Diagram.Shape(
+                    Diagram.Kind.APPLICATION, "reader-" + i, "", OptionalInt.empty(), Diagram.Mark.NONE);
+            lineage.line(topic, lineage.shape(reader), Diagram.Mark.NONE);
+        }
+
+        Drawing drawing = draw(lineage);
+
+        assertIsReadable(drawing);
+        assertThat(drawing.width())
+                .isLessThan(10 * drawing.shapes().get(1).area().width());
+    }
 }
