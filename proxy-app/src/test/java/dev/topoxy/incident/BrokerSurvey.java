@@ -26,6 +26,9 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -37,6 +40,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -54,6 +59,7 @@ final class BrokerSurvey {
     private static final int METADATA_VERSION = 12;
     private static final int OFFSET_FETCH_VERSION = 9;
     private static final int LIST_OFFSETS_VERSION = 7;
+    private static final int SHARE_OFFSETS_VERSION = 1;
 
     private final Map<Integer, RawClient> brokers;
     private final Map<String, Topic> topics = new HashMap<>();
@@ -73,6 +79,7 @@ final class BrokerSurvey {
         // In this order, no commit is beyond the end of its log.
         readCommits(groups);
         readDescriptions(groups);
+        readShareOffsets();
         readLogs();
         readTransactions();
     }
@@ -141,6 +148,13 @@ final class BrokerSurvey {
                         group.groupId(),
                         group.errorCode(),
                         new ConsumerGroupDescribeResponseData().setGroups(List.of(group))));
+        describe(new ShareGroupDescribeRequestData().setGroupIds(groups), ShareGroupDescribeResponseData.class)
+                .flatMap(response -> response.groups().stream())
+                .filter(group -> group.errorCode() == Errors.NONE.code())
+                .forEach(group -> described(
+                        group.groupId(),
+                        group.errorCode(),
+                        new ShareGroupDescribeResponseData().setGroups(List.of(group))));
         describe(new StreamsGroupDescribeRequestData().setGroupIds(groups), StreamsGroupDescribeResponseData.class)
                 .flatMap(response -> response.groups().stream())
                 .forEach(group -> described(
@@ -160,6 +174,42 @@ final class BrokerSurvey {
                     .computeIfAbsent(group, first -> new HashMap<>())
                     .put(ApiKeys.forId(response.apiKey()), response);
         }
+    }
+
+    /** Takes the end minus the lag for the offset of a share group. Asks again if a record arrives in between. */
+    private void readShareOffsets() {
+        descriptions.forEach((group, responses) -> {
+            if (responses.containsKey(ApiKeys.SHARE_GROUP_DESCRIBE)) {
+                Map<TopicPartition, Long> lags;
+                Map<TopicPartition, Long> ends;
+                do {
+                    lags = shareLags(group);
+                    ends = offsets(ListOffsetsRequest.LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
+                } while (!lags.equals(shareLags(group)));
+                Map<TopicPartition, OffsetAndMetadata> done = new HashMap<>();
+                for (var lag : lags.entrySet()) {
+                    done.put(
+                            lag.getKey(),
+                            new OffsetAndMetadata(Objects.requireNonNull(ends.get(lag.getKey())) - lag.getValue()));
+                }
+                commits.put(group, done);
+            }
+        });
+    }
+
+    private Map<TopicPartition, Long> shareLags(String group) {
+        var request = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(group)
+                        .setTopics(null)));
+        Map<TopicPartition, Long> lags = new HashMap<>();
+        ask(request, SHARE_OFFSETS_VERSION, DescribeShareGroupOffsetsResponseData.class).stream()
+                .flatMap(response -> response.groups().get(0).topics().stream())
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.lag() >= 0)
+                        .forEach(partition -> lags.put(
+                                new TopicPartition(topic.topicName(), partition.partitionIndex()), partition.lag())));
+        return lags;
     }
 
     private void readLogs() {

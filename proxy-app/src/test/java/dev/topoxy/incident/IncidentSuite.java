@@ -59,6 +59,9 @@ public final class IncidentSuite {
                     GroupIncidents.ALL,
                     OffsetIncidents.ALL,
                     AmbiguousIncidents.ALL,
+                    ReportedIncidents.ALL,
+                    ShareIncidents.ALL,
+                    LibraryIncidents.ALL,
                     LoopIncidents.ALL,
                     OldClientIncidents.ALL,
                     SettingIncidents.ALL)

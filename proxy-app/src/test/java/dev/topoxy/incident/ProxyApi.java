@@ -26,6 +26,10 @@ record ProxyApi(String address) {
         return get("applications");
     }
 
+    JsonNode lineage() {
+        return get("lineage");
+    }
+
     JsonNode timeline(String application) {
         return get("applications/" + application + "/timeline");
     }

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.processor.StandbyUpdateListener;
 import org.apache.kafka.streams.processor.TaskId;
@@ -30,6 +32,7 @@ final class RestoreSituations {
             Incident.of("restore-probed", STREAMS, RestoreSituations::probeEndsEachRestore),
             Incident.ofLag("restore-stuck", STREAMS, RestoreSituations::restoreHangs),
             Incident.of("global-table", STREAMS, RestoreSituations::loadsGlobalTable),
+            Incident.of("global-probed", CLASSIC, RestoreSituations::probeEndsEachLoad),
             Incident.of("warm-up", CLASSIC, RestoreSituations::newInstanceWarmsUp));
 
     private static final int RECORDS = 20_000;
@@ -76,8 +79,17 @@ final class RestoreSituations {
     }
 
     private static void oldClientRestores(Scene scene, String version) throws Exception {
+        ClassicApp app = runAndStop(scene, version, LatestValues.class, scene.changelog);
+        app.restart();
+        Awaitility.await().atMost(Scene.PATIENCE).until(app::isRunning);
+        expectNoAlarmUpToRecovery(scene);
+    }
+
+    private static ClassicApp runAndStop(
+            Scene scene, String version, Class<? extends Function<String, Topology>> topology, String toFill)
+            throws Exception {
         var setup = ClassicApp.Setup.of(version, scene.clientSettings().getProperty("bootstrap.servers"), scene.name)
-                .withTopology(LatestValues.class)
+                .withTopology(topology)
                 .withSetting("poll.ms", "500")
                 .withSetting(SlowRestore.SETTING, String.valueOf(MILLIS_PER_RECORD));
         for (var setting : SMALL_FETCHES.entrySet()) {
@@ -88,10 +100,8 @@ final class RestoreSituations {
         scene.atEnd(app::close);
         scene.awaitWorking();
         app.jvm().stop();
-        fill(scene, scene.changelog);
-        app.restart();
-        Awaitility.await().atMost(Scene.PATIENCE).until(app::isRunning);
-        expectNoAlarmUpToRecovery(scene);
+        fill(scene, toFill);
+        return app;
     }
 
     private static void probeEndsEachRestore(Scene scene) throws Exception {
@@ -119,6 +129,19 @@ final class RestoreSituations {
                 builder -> builder.globalTable(rates, Materialized.as(Stores.inMemoryKeyValueStore("rates")));
         runAndStop(scene, scene.copying().andThen(table), rates).start();
         expectNoAlarmUpToRecovery(scene);
+    }
+
+    /** From spring-projects/spring-kafka#1899: the web server that answers the probe only starts after the load. */
+    private static void probeEndsEachLoad(Scene scene) throws Exception {
+        String rates = WithGlobalTable.topic(scene.name);
+        scene.createTopic(rates, 2, Map.of("cleanup.policy", "compact"));
+        ClassicApp app = runAndStop(scene, KafkaArtifacts.V3_9, WithGlobalTable.class, rates);
+        var unused = scene.every(Duration.ofSeconds(40), () -> {
+            app.jvm().kill9();
+            app.restart();
+            scene.watch.repetition(app);
+        });
+        scene.watch.expect("restart_loop", "probe must allow");
     }
 
     private static void newInstanceWarmsUp(Scene scene) throws Exception {

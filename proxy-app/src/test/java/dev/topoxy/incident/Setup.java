@@ -7,6 +7,7 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
 
     static final Setup STREAMS = new Setup("streams", false, 1, Route.PROXY, false);
     static final Setup CLASSIC = new Setup("classic", false, 1, Route.PROXY, false);
+    static final Setup SHARE = new Setup("share", false, 1, Route.PROXY, false);
     static final Setup CONSUMER = new Setup("consumer", false, 1, Route.PROXY, false);
 
     /** The way from the instances to the brokers. */

@@ -54,6 +54,11 @@ public final class KafkaArtifacts {
         return resolve("aws-pom.xml", "", "aws-login");
     }
 
+    /** Returns the class path of Flink with its Kafka connector. */
+    public static String flinkClassPath() {
+        return resolve("flink-pom.xml", "", "flink");
+    }
+
     /** Returns the path of Keycloak's distribution, a {@code tar.gz} file. */
     public static String keycloakArchive() {
         return resolve("keycloak-pom.xml", "", "keycloak");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Assumptions;
 public final class Python {
 
     /** Debian installs modules only for this interpreter. */
-    private static final String INTERPRETER = "/usr/bin/python3";
+    public static final String INTERPRETER = "/usr/bin/python3";
 
     /** The exit code and the output of a script, including its errors. */
     public record Result(int exitCode, String output) {}

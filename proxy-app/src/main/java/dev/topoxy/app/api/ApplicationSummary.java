@@ -156,7 +156,7 @@ public record ApplicationSummary(
                 Records.word(status),
                 status == Applications.Status.UNKNOWN ? cluster.whyUnknown(application) : null,
                 cluster.isStopped(application),
-                application.membership().kind().map(Records::word).orElse(null),
+                cluster.kind(application).map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),
                 Finding.all(
                         cluster.problems(application.name()),

@@ -118,7 +118,7 @@ public record TopicState(
                     Numbers.seconds(offsets.commit().map(Commit::since)),
                     log.map(known -> Numbers.boxed(known.start())).orElse(null),
                     log.map(known -> Numbers.boxed(known.lastStable())).orElse(null),
-                    log.map(Log::end).orElse(null));
+                    offsets.end().orElse(null));
         }
     }
 
@@ -140,7 +140,7 @@ public record TopicState(
                     Condition.of(offsets),
                     offsets.commit().map(Commit::offset).orElse(null),
                     Numbers.seconds(offsets.commit().map(Commit::since)),
-                    offsets.log().map(Log::end).orElse(null),
+                    offsets.end().orElse(null),
                     Numbers.seconds(offsets.log().map(Log::knownAt)),
                     Numbers.seconds(offsets.unknownSince()));
         }

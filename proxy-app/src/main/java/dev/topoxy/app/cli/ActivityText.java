@@ -84,7 +84,7 @@ final class ActivityText {
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                 .map(each -> time(each.getValue()) + " " + each.getKey())
                 .collect(Collectors.joining(", "));
-        return thread.instance() + (thread.thread().equals(thread.instance()) ? "" : ", " + thread.thread()) + ": "
+        return thread.instance() + (thread.instance().startsWith(thread.thread()) ? "" : ", " + thread.thread()) + ": "
                 + name(now(thread)) + " for " + time(millis(now(thread)))
                 + (times.size() > 1 ? ". In all: " + totals : "");
     }

@@ -37,7 +37,7 @@ function Thread({instance, thread, spans, start, now}) {
   const place = time => Math.max(0, (Date.parse(time) - start) / (now - start) * 100);
   return html`
     <tr>
-      <th scope="row"><${Name} of=${instance} length=${40} />${thread !== instance && html`${' '}<small
+      <th scope="row"><${Name} of=${instance} length=${40} />${!instance.startsWith(thread) && html`${' '}<small
           class="quiet">${readable(thread, 40)}</small>`}</th>
       <td class="spans" aria-hidden="true"><div>
         ${spans.map(span => html`

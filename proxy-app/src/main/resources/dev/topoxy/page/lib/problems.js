@@ -9,7 +9,7 @@ export function placeOf(problem, {kind}) {
   if (problem.kind.startsWith('deployment') || problem.kind === 'state_lost') {
     return {tab: 'versions'};
   }
-  if (node !== undefined && kind !== 'consumer') {
+  if (node !== undefined && kind === 'streams') {
     return {tab: 'topology', params: {node}};
   }
   return problem.member !== undefined || problem.kind === 'uneven_tasks'

@@ -48,12 +48,12 @@ function Figures({app}) {
   const growing = app.lagPerMinute > Math.max(60, app.lag / 50);
   const least = app.partial ? '+' : '';
   const estimate = (kind, field) => html`<${Estimate} kind=${kind} of=${app} field=${field} />`;
-  const isConsumer = app.kind === 'consumer';
+  const isStreams = app.kind === 'streams';
   return html`
     <dl class="figures">
       <${Figure} name="In" value=${app.recordsInPerSecond} format=${value => rate(value, true) + least}
           estimate=${estimate('in', 'recordsInPerSecond')} />
-      ${(!isConsumer || app.recordsOutPerSecond !== undefined) && html`
+      ${(isStreams || app.recordsOutPerSecond !== undefined) && html`
         <${Figure} name="Out" value=${app.recordsOutPerSecond} format=${value => rate(value, true) + least}
             estimate=${estimate('out', 'recordsOutPerSecond')} />`}
       <${Figure} name="Behind" value=${app.lag} format=${value => amount(value) + least} estimate=${estimate('lag')}
@@ -61,14 +61,14 @@ function Figures({app}) {
         ${growing && html` <${Icon} name="arrowUp" />`}
       </${Figure}>
       <${Figure} name="Time behind" value=${app.lagMs} format=${waited} />
-      ${isConsumer ? html`<${Consumers} ...${app.instances} />` : html`<${StreamsFigures} app=${app} />`}
+      ${isStreams ? html`<${StreamsFigures} app=${app} />` : html`<${Consumers} ...${app.instances} />`}
     </dl>`;
 }
 
 /** One application: its name, key figures and tabs. */
 export function Application({cluster, route, live}) {
   const {application} = route;
-  const tabs = [...TABS].filter(([, {streamsOnly}]) => !streamsOnly || live.data?.kind !== 'consumer');
+  const tabs = [...TABS].filter(([, {streamsOnly}]) => !streamsOnly || live.data === undefined || live.data.kind === 'streams');
   const [tab, {View}] = tabs.find(([name]) => name === route.tab) ?? tabs[0];
   return html`
     <section class="application-head" aria-label="Application">

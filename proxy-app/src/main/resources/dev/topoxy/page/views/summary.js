@@ -47,7 +47,7 @@ function Item({icon, name, node, app, cluster, children}) {
   return html`
     <li>
       <${Icon} name=${icon} />
-      ${app.kind === 'consumer' ? html`<span>${label}</span>`
+      ${app.kind !== 'streams' ? html`<span>${label}</span>`
         : html`<a href=${href({cluster, application: app.application, tab: 'topology', params: {node}})}>${label}</a>`}
       <span class="number">${children}</span>
     </li>`;

@@ -53,8 +53,9 @@ public final class ActivityLog {
         String name = application.name();
         // After a pause, it is the proxy that has kept the clients waiting.
         ObservedPeriod observed = application.observed();
-        boolean isMeasured =
-                observed.isComplete() && observed.since(Instant.EPOCH).compareTo(Application.INTERVAL) >= 0;
+        boolean isMeasured = observed.isComplete()
+                && observed.since(Instant.EPOCH).compareTo(Application.INTERVAL) >= 0
+                && !hasMissedAnUpdate(of(name), application.time());
 
         List<ThreadAssessment> present = ThreadAssessment.all(application, waits.threads());
         Map<List<String>, ThreadActivity> earlier = byName(of(name).threads(), present);
@@ -86,6 +87,13 @@ public final class ActivityLog {
             log.remove(name);
         }
         return activity;
+    }
+
+    private static boolean hasMissedAnUpdate(GroupActivity last, Instant now) {
+        Instant due = now.minus(Application.INTERVAL.multipliedBy(2));
+        return last.threads().stream()
+                .flatMap(thread -> thread.now().stream())
+                .anyMatch(span -> span.to().isBefore(due));
     }
 
     /** Returns threads by the names that they have now. An instance gets a longer name when a namesake joins. */

@@ -158,6 +158,14 @@ public record Application(
         return InternalTopics.isRepartitionTopic(name, topic) || InternalTopics.isChangelog(name, topic);
     }
 
+    /** Returns whether it has done something that only Kafka Streams does. That also shows while it has no members. */
+    public boolean hasTracesOfStreams() {
+        return ledger.hasStreamTime()
+                || restores.isStarting()
+                || deployment.isPresent()
+                || offsets.partitions().stream().anyMatch(each -> isInternal(each.topic()));
+    }
+
     /** Returns the lag and the rates in the topics that match. */
     public Figures figures(Predicate<String> topics) {
         return new Figures(this, topics);

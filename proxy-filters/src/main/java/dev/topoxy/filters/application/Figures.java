@@ -52,7 +52,14 @@ public final class Figures {
     }
 
     private OptionalDouble exactRate(Direction direction) {
-        return direction == Direction.CONSUMED ? offsets.consumedPerSecond() : reportedRate(direction);
+        if (direction == Direction.CONSUMED) {
+            return offsets.consumedPerSecond();
+        }
+        // Nobody else writes to an internal topic. Its growth is averaged like its reading, so the two can be compared.
+        boolean isInternal = offsets.partitions().stream().allMatch(each -> application.isInternal(each.topic()));
+        return isInternal && offsets.arrivingPerSecond().isPresent()
+                ? offsets.arrivingPerSecond()
+                : reportedRate(direction);
     }
 
     private OptionalDouble reportedRate(Direction direction) {

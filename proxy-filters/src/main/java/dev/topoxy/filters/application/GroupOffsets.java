@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param outputs the partitions that the group has written to recently
  * @param lastCommit last time at which the group committed through a proxy, whether or not an offset changed
  * @param withoutMembers present if its consumers assign their partitions themselves
+ * @param isShareGroup whether its members share partitions. The end minus its lag then stands for the committed offset.
  * @param commitInterval the time within which it usually commits; at least 30 s
  * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
  * @param lastStall the latest period that is over in which records waited for longer than that
@@ -37,6 +38,7 @@ public record GroupOffsets(
         List<Output> outputs,
         Optional<Instant> lastCommit,
         Optional<WithoutMembers> withoutMembers,
+        boolean isShareGroup,
         Duration commitInterval,
         Optional<Duration> usualPause,
         Optional<Stalled> lastStall,
@@ -56,6 +58,7 @@ public record GroupOffsets(
             List.of(),
             Optional.empty(),
             Optional.empty(),
+            false,
             Duration.ZERO,
             Optional.empty(),
             Optional.empty(),
@@ -91,6 +94,7 @@ public record GroupOffsets(
                 outputs,
                 lastCommit,
                 withoutMembers,
+                isShareGroup,
                 commitInterval,
                 usualPause,
                 lastStall,

@@ -41,6 +41,7 @@ final class GroupProgress {
 
     private PartitionPasts pasts = new PartitionPasts();
     private boolean hasHadMembers;
+    private boolean isShareGroup;
     private boolean commits;
     private boolean committedBeforeStart;
     private long stalledFrom = Uptime.NEVER;
@@ -112,6 +113,7 @@ final class GroupProgress {
         return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
                 ? Optional.of(new SavedProgress(
                         hasHadMembers,
+                        isShareGroup,
                         commits,
                         pasts.toSave(partitions, now).toList(),
                         normalDelays,
@@ -126,6 +128,7 @@ final class GroupProgress {
                 committedBeforeStart && !Patience.INHERITED.isOverAfter(followedFor) ? seen.withCommits() : seen;
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
+        isShareGroup = group.isShareGroup();
         PartitionSelection selection = new PartitionSelection(group, partitions);
         List<ReadPartition> selected =
                 selection.partitions(mode).limit(maxPartitions + 1L).toList();
@@ -261,6 +264,7 @@ final class GroupProgress {
                                 group.lastCommitOfReader(each.partition().facts()).stream())
                         .max(Comparator.naturalOrder()),
                 withoutMembers(all, group, rhythm),
+                group.isShareGroup(),
                 rhythm.interval(),
                 schedule.usualPause(),
                 now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),

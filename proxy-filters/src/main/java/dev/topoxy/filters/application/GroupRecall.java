@@ -37,7 +37,8 @@ final class GroupRecall {
     private record Restored(SavedProgress progress, Instant savedAt) {
 
         Candidate candidate() {
-            Source withMembers = progress.commits() ? Source.CHECKPOINT : Source.SEEN;
+            Source withOffsets = progress.isShareGroup() ? Source.CHECKPOINT_OF_SHARE_GROUP : Source.CHECKPOINT;
+            Source withMembers = progress.commits() ? withOffsets : Source.SEEN;
             return new Candidate(
                     progress.hasHadMembers() ? withMembers : Source.CHECKPOINT_WITHOUT_MEMBERS, lastSeen());
         }

@@ -3,6 +3,7 @@ package dev.topoxy.filters.application;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.offset.GroupFacts;
 import dev.topoxy.filters.offset.PartitionFacts;
 import dev.topoxy.filters.offset.PartitionFacts.Request;
@@ -40,7 +41,9 @@ final class GroupSituation {
         this.facts = facts;
         this.now = now;
         List<Member> members = application.membership().members();
-        hasHadMembers = facts.hasHadMembers() || !application.membership().equals(Membership.NONE);
+        hasHadMembers = facts.hasHadMembers()
+                || facts.isShareGroup()
+                || !application.membership().equals(Membership.NONE);
         commits = isKnownToCommit
                 || facts.partitions().stream()
                         .anyMatch(each ->
@@ -95,6 +98,11 @@ final class GroupSituation {
         return hasHadMembers;
     }
 
+    /** Returns whether its members acknowledge records instead of committing, so that only queries show its progress. */
+    boolean isShareGroup() {
+        return application.membership().protocol().map(Protocol.SHARE::equals).orElse(facts.isShareGroup());
+    }
+
     /** Returns false if only its fetches show the progress of the group. */
     boolean commits() {
         return commits;
@@ -138,7 +146,7 @@ final class GroupSituation {
 
     /** Returns whether the committed offset of a partition comes from a reader that uses a proxy. */
     boolean isCommitOfReader(PartitionFacts partition) {
-        return isPresentCommit(partition, lastCommitOfReader(partition));
+        return isShareGroup() || isPresentCommit(partition, lastCommitOfReader(partition));
     }
 
     /** Returns whether the committed offset of a partition comes from a tool that uses a proxy. */

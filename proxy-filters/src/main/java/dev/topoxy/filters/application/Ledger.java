@@ -49,6 +49,11 @@ public record Ledger(List<Bookmark> bookmarks, List<OffsetBreak> breaks, Instant
         breaks = List.copyOf(breaks);
     }
 
+    /** Returns whether a commit has had the time of its partition, which only Kafka Streams adds. */
+    public boolean hasStreamTime() {
+        return bookmarks.stream().anyMatch(each -> each.time().isKnown());
+    }
+
     /** Returns the breaks that will not turn out to be steps of a reset, sorted by topic and partition. */
     public Stream<OffsetBreak> settledBreaks(Instant now) {
         return breaks.stream()

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.application;
 
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Trigger;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,11 @@ public record MemberHistory(List<Run> runs, List<Rejoin> rejoins) {
      * @param thread number of the stream thread
      */
     public record Client(String id, String address, String instance, Optional<String> processId, OptionalInt thread) {
+
+        /** Returns the name of its instance for a text. Replicas may have the same name, so it includes the address. */
+        public String located() {
+            return Member.locate(instance, address);
+        }
 
         /** Returns what a restart of the instance does not change. A generated name ends in a part of the process id. */
         public String replica() {

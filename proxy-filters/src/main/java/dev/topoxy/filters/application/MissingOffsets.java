@@ -53,7 +53,8 @@ final class MissingOffsets {
                 names(own, each -> !each.partition().isFetched(group) && (each.records() > 0 || !each.isKnown())),
                 transactions,
                 !own.isEmpty() && needsMembers(),
-                group.facts().readsCommitted());
+                group.facts().readsCommitted(),
+                group.isShareGroup());
     }
 
     private static Set<TopicPartition> names(List<PartitionFigures> partitions, Predicate<PartitionFigures> condition) {

@@ -194,6 +194,7 @@ final class PartitionFigures {
     /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
     private boolean areCommitsSeen() {
         return hasLiveMember()
+                && !group.isShareGroup()
                 && !partition.isGuessed()
                 && facts.lastClient().or(facts::committer).isPresent();
     }
@@ -324,9 +325,14 @@ final class PartitionFigures {
                         .orElse(true);
     }
 
-    /** Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. */
+    /**
+     * Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. The
+     * brokers move a share group past those.
+     */
     boolean hasRecordsForCertain() {
-        return facts.fetch().isPresent() || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
+        return group.isShareGroup()
+                || facts.fetch().isPresent()
+                || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
     }
 
     Optional<Backlog> backlog() {

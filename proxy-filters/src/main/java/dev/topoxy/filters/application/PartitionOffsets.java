@@ -152,6 +152,13 @@ public record PartitionOffsets(
                 .orElse(0L));
     }
 
+    /** Returns the last known end. A commit beyond it that came later shows that the partition has grown at least that far. */
+    public Optional<Long> end() {
+        return log.map(last -> commit.filter(known -> !known.since.isBefore(last.knownAt()))
+                .map(later -> Math.max(last.end(), later.offset))
+                .orElse(last.end()));
+    }
+
     public TopicPartition name() {
         return new TopicPartition(topic, partition);
     }

@@ -43,8 +43,8 @@ final class PartitionOwners {
             member.partitions()
                     .get()
                     .byTopic()
-                    .forEach((topic, numbers) ->
-                            numbers.forEach(number -> byPartition.put(new TopicPartition(topic, number), member)));
+                    .forEach((topic, numbers) -> numbers.forEach(
+                            number -> byPartition.merge(new TopicPartition(topic, number), member, this::owner)));
             return;
         }
         Stream.of(member.id(), member.clientId())
@@ -55,6 +55,14 @@ final class PartitionOwners {
                         .computeIfAbsent(
                                 Tasks.partition(task), first -> Collections.newSetFromMap(new IdentityHashMap<>()))
                         .add(member));
+    }
+
+    /** A shared partition counts for one of its live members. Heartbeats must not change which one. */
+    private Member owner(Member earlier, Member later) {
+        Comparator<Member> preferred = Comparator.comparing(
+                        (Member each) -> MemberState.of(each, observed).isAlive())
+                .thenComparing(Member::id);
+        return later.partitions().orElseThrow().shared() && preferred.compare(earlier, later) > 0 ? earlier : later;
     }
 
     /** Returns the partitions that assignments name. */

@@ -29,6 +29,7 @@ final class ReleasedOffsets {
                         .flatMap(each -> each.log().stream())
                         .anyMatch(log -> log.lastStable().isPresent()),
                 shared.partitions().stream().anyMatch(each -> each.member().isPresent()),
+                false,
                 Optional.empty(),
                 shared.incomplete(),
                 shared.whyUnknown());

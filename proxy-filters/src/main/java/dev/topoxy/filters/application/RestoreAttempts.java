@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -115,9 +116,13 @@ final class RestoreAttempts {
         List<Run> runs =
                 runsOf(next).filter(run -> !run.start().isAfter(start(next))).toList();
         return (next.owner().isGlobal() || runs.isEmpty())
-                ? next.reads().stream()
-                        .anyMatch(read -> earlier.reads().stream().anyMatch(read::continues))
+                ? anyPair(next, earlier, Read::continues) && !anyPair(next, earlier, Read::startsOver)
                 : runs.stream().noneMatch(run -> run.start().isAfter(start(earlier)));
+    }
+
+    private static boolean anyPair(ChangelogReader next, ChangelogReader earlier, BiPredicate<Read, Read> relation) {
+        return next.reads().stream()
+                .anyMatch(read -> earlier.reads().stream().anyMatch(old -> relation.test(read, old)));
     }
 
     private Attempt attempt(List<ChangelogReader> run) {

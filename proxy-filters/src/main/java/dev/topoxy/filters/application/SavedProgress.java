@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 record SavedProgress(
         boolean hasHadMembers,
+        boolean isShareGroup,
         boolean commits,
         List<WaitingRecords> waiting,
         Map<String, Duration> normalDelays,

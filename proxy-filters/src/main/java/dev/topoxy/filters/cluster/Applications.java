@@ -10,6 +10,7 @@ import dev.topoxy.filters.diagnosis.Problem.Kind;
 import dev.topoxy.filters.diagnosis.Problem.Severity;
 import dev.topoxy.filters.diagnosis.ProblemTracker;
 import dev.topoxy.filters.diagnosis.UnknownStatus;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.risk.Risk;
 import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.filters.telemetry.LiveMetrics;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -157,15 +159,29 @@ public final class Applications {
 
     /** Returns all applications, most urgent first. */
     public List<Entry> list() {
+        Map<String, Urgency> urgencies = new HashMap<>();
         return visible(snapshots.names())
                 .map(name -> new Entry(name, status(name)))
-                .sorted(Comparator.comparing(Entry::status))
+                .sorted(Comparator.comparing(Entry::status)
+                        .thenComparing(
+                                entry -> urgencies.computeIfAbsent(entry.name, name -> Urgency.of(problems(name)))))
                 .toList();
     }
 
     /** Returns an application, if it is known. */
     public Optional<Application> find(String name) {
         return ifVisible(name, () -> snapshots.find(name), Optional.empty());
+    }
+
+    /** Returns what an application is. Empty if it has neither members nor offsets nor any trace of Kafka Streams. */
+    public Optional<GroupKind> kind(Application application) {
+        return application.membership().kind().or(() -> {
+            if (groups.group(application.name()).isPresent() || application.hasTracesOfStreams()) {
+                return Optional.of(GroupKind.STREAMS);
+            }
+            return Optional.of(GroupKind.CONSUMER)
+                    .filter(any -> !application.offsets().partitions().isEmpty());
+        });
     }
 
     public Status status(Application application) {

@@ -108,6 +108,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 fleet,
                 group -> traffic.topicUse(group).orElse(TopicUse.NONE),
                 offsets.tracker()::groupIds,
+                offsets.tracker()::committedTopics,
                 share,
                 clock);
         groups.subscribe(topologies::record);

@@ -2,8 +2,14 @@ package dev.topoxy.filters.diagnosis;
 
 import dev.topoxy.filters.activity.ThreadActivity;
 import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -42,6 +48,9 @@ final class Advice {
             } else if (!application.hasLiveMembers()) {
                 return "Its consumers still fetch. If it commits at checkpoints, find out why these fail.";
             }
+            if (application.offsets().isShareGroup()) {
+                return "It hangs, or does not acknowledge its records. A thread dump shows a hang, and its log a failure.";
+            }
             boolean polls = keepsPolling(application, member, since);
             if (application.membership().isPlainConsumer()) {
                 return (polls
@@ -49,13 +58,35 @@ final class Advice {
                                         + " failing to read or commit a record. Its log shows a failure. Without one,"
                                 : "It hangs, has paused these partitions, or keeps failing to read or commit a record."
                                         + " A thread dump shows a hang, and its log a failure. Without either,")
-                        + " look for a call of `pause()` or a paused connector.";
+                        + " look for a call of `pause()` or a paused connector."
+                        + forUnassignedTopics(application);
             }
             return (polls
                             ? "Its thread keeps polling, so no processor hangs. Look"
                             : "A processor hangs, or the task is paused. A thread dump shows a hang. Without one, look")
                     + " for a call of `KafkaStreams.pause()` or a long `max.task.idle.ms`.";
         });
+    }
+
+    /** The leader of a kafkajs group assigns only its own topics, even to members that have subscribed to others. */
+    private static String forUnassignedTopics(Application application) {
+        Instant since = application.membership().members().stream()
+                .map(Member::tasksChanged)
+                .min(Comparator.naturalOrder())
+                .orElse(application.time());
+        List<String> unassigned = application.topicUse().uses().stream()
+                .filter(use ->
+                        use.kind() == TopicUse.Kind.SUBSCRIBED && !Patience.SAME_ROUND.hasPassed(use.last(), since))
+                .map(TopicUse.Use::topic)
+                .filter(topic -> application.membership().members().stream()
+                        .allMatch(member -> member.partitions()
+                                .filter(own -> !own.byTopic().containsKey(topic))
+                                .isPresent()))
+                .toList();
+        return unassigned.isEmpty() || application.isPartial()
+                ? ""
+                : " Nobody was assigned " + HumanReadable.names(unassigned) + ", although a member has subscribed."
+                        + " If different applications share this `group.id`, give each its own.";
     }
 
     /** A hang begins before the first commit that is missing, and a member is only blocked after two of them. */

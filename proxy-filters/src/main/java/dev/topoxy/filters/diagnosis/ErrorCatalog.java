@@ -8,6 +8,7 @@ import static dev.topoxy.filters.diagnosis.Problem.Kind.OPEN_TRANSACTION;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.RECORD_REJECTED;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.RECORD_TOO_LARGE;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.REQUEST_REJECTED;
+import static dev.topoxy.filters.diagnosis.Problem.Kind.SLOW_PROCESSING;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.THROTTLED;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.TOPIC_MISSING;
 import static dev.topoxy.filters.diagnosis.Problem.Kind.TRANSACTION_LOOP;
@@ -48,9 +49,10 @@ public final class ErrorCatalog {
         MEMBER_ID_REQUIRED FENCED_MEMBER_EPOCH STALE_MEMBER_EPOCH TOPIC_ALREADY_EXISTS DUPLICATE_SEQUENCE_NUMBER
         OPERATION_NOT_ATTEMPTED FETCH_SESSION_ID_NOT_FOUND INVALID_FETCH_SESSION_EPOCH FETCH_SESSION_TOPIC_ID_ERROR
         REBOOTSTRAP_REQUIRED UNKNOWN_SUBSCRIPTION_ID TELEMETRY_TOO_LARGE STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED
+        SHARE_SESSION_NOT_FOUND INVALID_SHARE_SESSION_EPOCH
         """;
 
-    /** Only for admin tools, share consumers, and brokers among themselves. */
+    /** Only for admin tools, and brokers among themselves. */
     private static final String FOR_OTHERS = """
         STALE_CONTROLLER_EPOCH SECURITY_DISABLED LOG_DIR_NOT_FOUND REASSIGNMENT_IN_PROGRESS DELEGATION_TOKEN_AUTH_DISABLED
         DELEGATION_TOKEN_NOT_FOUND DELEGATION_TOKEN_OWNER_MISMATCH DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
@@ -60,9 +62,8 @@ public final class ErrorCatalog {
         UNACCEPTABLE_CREDENTIAL INCONSISTENT_VOTER_SET INVALID_UPDATE_VERSION FEATURE_UPDATE_FAILED SNAPSHOT_NOT_FOUND
         POSITION_OUT_OF_RANGE DUPLICATE_BROKER_REGISTRATION BROKER_ID_NOT_REGISTERED INCONSISTENT_CLUSTER_ID
         TRANSACTIONAL_ID_NOT_FOUND INELIGIBLE_REPLICA NEW_LEADER_ELECTED OFFSET_MOVED_TO_TIERED_STORAGE
-        MISMATCHED_ENDPOINT_TYPE UNSUPPORTED_ENDPOINT_TYPE UNKNOWN_CONTROLLER_ID INVALID_REGISTRATION INVALID_RECORD_STATE
-        SHARE_SESSION_NOT_FOUND INVALID_SHARE_SESSION_EPOCH SHARE_SESSION_LIMIT_REACHED FENCED_STATE_EPOCH INVALID_VOTER_KEY
-        DUPLICATE_VOTER VOTER_NOT_FOUND GROUP_DELETION_FAILED CONTROLLER_ID_NOT_REGISTERED
+        MISMATCHED_ENDPOINT_TYPE UNSUPPORTED_ENDPOINT_TYPE UNKNOWN_CONTROLLER_ID INVALID_REGISTRATION
+        FENCED_STATE_EPOCH INVALID_VOTER_KEY DUPLICATE_VOTER VOTER_NOT_FOUND GROUP_DELETION_FAILED CONTROLLER_ID_NOT_REGISTERED
         """;
 
     private static final Set<String> HARMLESS = names(NORMAL + FOR_OTHERS).collect(Collectors.toUnmodifiableSet());
@@ -248,6 +249,17 @@ public final class ErrorCatalog {
                 REQUEST_REJECTED,
                 "A commit is too large",
                 "Commit less metadata, or raise the brokers' `offset.metadata.max.bytes`.");
+        repeated(
+                "INVALID_RECORD_STATE",
+                SLOW_PROCESSING,
+                "Records of {topic} are acknowledged too late",
+                "Their lock had expired, so they are delivered again, until the delivery limit discards them. Lower"
+                        + " `max.poll.records`, or raise the group's `share.record.lock.duration.ms`.");
+        repeated(
+                "SHARE_SESSION_LIMIT_REACHED",
+                REQUEST_REJECTED,
+                "A broker has too many share consumers",
+                "Run fewer of them, or raise the brokers' `group.share.max.share.sessions`.");
         repeated(
                 "GROUP_MAX_SIZE_REACHED",
                 REQUEST_REJECTED,

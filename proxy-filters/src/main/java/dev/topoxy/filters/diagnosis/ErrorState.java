@@ -8,6 +8,7 @@ import dev.topoxy.filters.traffic.ClientRole;
 import dev.topoxy.filters.traffic.Failure;
 import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.Operation;
+import dev.topoxy.filters.traffic.TopicUse;
 import java.time.Instant;
 import java.util.List;
 
@@ -25,7 +26,8 @@ public enum ErrorState {
     private static final int REPETITIONS = 3;
 
     public static ErrorState of(Application application, Failure failure) {
-        if (hasRunSince(application, failure.last()) || hasEndedWithOutage(application, failure)) {
+        boolean isWithheld = isStillWithheld(application, failure);
+        if ((!isWithheld && hasRunSince(application, failure.last())) || hasEndedWithOutage(application, failure)) {
             return OVER;
         }
         if (failure.operation() == Operation.ASSIGNMENT) {
@@ -35,10 +37,34 @@ public enum ErrorState {
                 .filter(entry -> !isExpected(application, failure, entry))
                 .map(entry -> switch (entry.pattern()) {
                     case FATAL -> isFatal(application, failure, entry) ? HARMFUL : HARMLESS;
-                    case LASTING -> ofRetries(failure, entry);
+                    case LASTING ->
+                        isWithheld && isUnresolved(application, failure, entry) ? HARMFUL : ofRetries(failure, entry);
                     case REPEATED -> failure.count() >= REPETITIONS ? HARMFUL : HARMLESS;
                 })
                 .orElse(HARMLESS);
+    }
+
+    /** Returns whether a consumer runs without a topic to which it subscribed when it last joined. */
+    private static boolean isStillWithheld(Application application, Failure failure) {
+        if (!failure.withholdsTopic() || failure.succeededSince()) {
+            return false;
+        }
+        TopicUse use = application.topicUse();
+        String instance = failure.source().instance();
+        Instant subscribed =
+                use.lastUse(failure.topic(), TopicUse.Kind.SUBSCRIBED).orElse(Instant.MIN);
+        return use.size(failure.topic())
+                        .filter(size -> size.seen().isAfter(failure.since()))
+                        .isEmpty()
+                && !hasEnded(application, instance)
+                && application.errors().instances().stream()
+                        .anyMatch(each -> each.instance().equals(instance)
+                                && !each.joined().isAfter(subscribed));
+    }
+
+    private static boolean isUnresolved(Application application, Failure failure, ErrorCatalog.Entry entry) {
+        return !failure.succeededSince()
+                && entry.patience().isOverAfter(application.observed().since(failure.since()));
     }
 
     /** An instance that was running before may first have to take over the task that fails. */
@@ -70,8 +96,7 @@ public enum ErrorState {
     }
 
     private static boolean isFatal(Application application, Failure failure, ErrorCatalog.Entry entry) {
-        boolean unresolved = !failure.succeededSince()
-                && entry.patience().isOverAfter(application.observed().since(failure.since()));
+        boolean unresolved = isUnresolved(application, failure, entry);
         if (unresolved || failure.operation().precedesMembership()) {
             return unresolved;
         }

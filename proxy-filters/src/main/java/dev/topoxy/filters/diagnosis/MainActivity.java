@@ -35,9 +35,16 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
                 application, thread -> member.isEmpty() || thread.member().equals(member), from, now);
     }
 
-    /** Returns what the busiest thread of an instance did until it ran into a timeout. */
+    /**
+     * Returns what the busiest thread of an instance did until it ran into a timeout. After an earlier timeout it has
+     * fetched the same records again, which is an effect and not the cause.
+     */
     static MainActivity beforeTimeout(Application application, String instance, Instant time, Duration timeout) {
-        return ofBusiest(application, thread -> thread.instance().equals(instance), time.minus(timeout), time);
+        MainActivity main =
+                ofBusiest(application, thread -> thread.instance().equals(instance), time.minus(timeout), time);
+        return main.activity == Activity.REFETCHING
+                ? new MainActivity(main.thread, Activity.PROCESSING, main.broker)
+                : main;
     }
 
     private static MainActivity ofBusiest(
@@ -57,7 +64,7 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
         Map<Activity, Long> times = thread.spans().stream()
                 .collect(Collectors.groupingBy(Span::activity, Collectors.summingLong(span -> millis(span, from, to))));
         long total = times.values().stream().mapToLong(Long::longValue).sum();
-        String name = thread.thread().equals(thread.instance())
+        String name = thread.instance().startsWith(thread.thread())
                 ? thread.instance()
                 : thread.thread() + " of " + thread.instance();
         return times.entrySet().stream()

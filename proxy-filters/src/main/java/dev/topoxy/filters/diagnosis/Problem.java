@@ -183,7 +183,7 @@ public record Problem(
         }
 
         /** Returns whether the harm of such an event remains, even if the application goes on. */
-        boolean leavesHarm() {
+        public boolean leavesHarm() {
             return isEvent() && role == Role.INDEPENDENT;
         }
 

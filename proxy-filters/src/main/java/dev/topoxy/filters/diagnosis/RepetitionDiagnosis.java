@@ -94,7 +94,7 @@ final class RepetitionDiagnosis {
     }
 
     private Problem lostMembership(Found loop, Rejoin last) {
-        String instance = last.client().instance();
+        String instance = last.client().located();
         return last.trigger() == Trigger.TASKS_CORRUPTED
                 ? problem(
                         Kind.REBALANCE_LOOP,

@@ -121,7 +121,7 @@ final class RestartDiagnosis {
 
     /** Only an exception replaces a thread. A process is also ended by its platform. */
     private static String whereToLook(Run run, boolean threads) {
-        return "Look for an exception in the log of " + run.client().instance() + ". " + Advice.EXCEPTIONS
+        return "Look for an exception in the log of " + run.client().located() + ". " + Advice.EXCEPTIONS
                 + (threads ? "" : " Without an exception, look for a memory limit or a failing liveness probe.");
     }
 

@@ -230,9 +230,9 @@ final class StopDiagnosis {
     private Optional<String> lastInstance() {
         return membership.members().stream()
                 .max(Comparator.comparing(Member::lastSeen))
-                .map(Member::instance)
+                .map(member -> Member.locate(member.instance(), member.address()))
                 .or(() -> departure.flatMap(last -> last.instances().stream().reduce((one, next) -> next)))
-                .or(() -> lastRun().map(run -> run.client().instance()));
+                .or(() -> lastRun().map(run -> run.client().located()));
     }
 
     private Optional<Instant> lastSignOfLife() {
@@ -249,6 +249,7 @@ final class StopDiagnosis {
                         departed,
                         application.memberHistory().runs().stream().map(Run::end),
                         application.restores().caughtUpAt().stream(),
+                        application.restores().attempts().stream().flatMap(attempt -> attempt.end().stream()),
                         offsets.lastCommit().stream(),
                         offsets.lastFetchWithoutMember().stream(),
                         offsets.lastProgress().stream())

@@ -1,5 +1,8 @@
 package dev.topoxy.filters.group;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,10 +34,28 @@ final class InstanceNames {
     private static final Optional<String> POD =
             Optional.ofNullable(System.getenv("KUBERNETES_SERVICE_HOST")).map(any -> System.getenv("HOSTNAME"));
 
+    /** The name of this proxy's host, which is also that of the clients on the loopback interface. */
+    private static final Optional<String> HOST = hostName();
+
     private InstanceNames() {}
 
+    /** Unlike {@link java.net.InetAddress#getLocalHost}, this never waits for a name server. */
+    private static Optional<String> hostName() {
+        try {
+            return Optional.of(
+                    Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
+        } catch (IOException notOnLinux) {
+            return Optional.empty();
+        }
+    }
+
     static String of(String clientId, String address, Optional<String> instanceId, Optional<String> endpoint) {
-        return of(clientId, address, instanceId, endpoint, POD);
+        return of(clientId, address, instanceId, endpoint, POD, HOST);
+    }
+
+    /** Returns the name that does not depend on where the proxy runs. */
+    static String withoutHost(String clientId, String address, Optional<String> instanceId, Optional<String> endpoint) {
+        return of(clientId, address, instanceId, endpoint, Optional.empty(), Optional.empty());
     }
 
     static String of(
@@ -42,7 +63,8 @@ final class InstanceNames {
             String address,
             Optional<String> instanceId,
             Optional<String> endpoint,
-            Optional<String> pod) {
+            Optional<String> pod,
+            Optional<String> host) {
         boolean isThread = THREAD.matcher(clientId).matches();
         // Kafka Streams appends the number of the thread.
         Optional<String> stated =
@@ -60,7 +82,17 @@ final class InstanceNames {
             // A sidecar cannot see whether other replicas have the same client id.
             return isConfigured && !pod.get().equals(client) ? qualified(client, pod.get()) : pod.get();
         }
-        return generated.matches() ? qualified("localhost", generated.group(2)) : client;
+        if (generated.matches()) {
+            return qualified("localhost", generated.group(2));
+        }
+        return host.filter(any -> !isConfigured)
+                .map(name -> qualified(client, name).strip())
+                .orElse(client);
+    }
+
+    /** Returns a name with the address, unless that adds nothing. */
+    static String withAddress(String name, String address) {
+        return address.isEmpty() || isLoopback(address) || name.contains(address) ? name : name + " at " + address;
     }
 
     /** Returns the configured client id, or the application id with the first digits of the process id. */

@@ -118,7 +118,7 @@ public record Member(
 
     /** Returns whether an address or a process id tells the name of its instance from that of another. */
     public boolean hasQualifiedName() {
-        return !instance.equals(InstanceNames.of(clientId, address, instanceId, endpoint, Optional.empty()));
+        return !instance.equals(InstanceNames.withoutHost(clientId, address, instanceId, endpoint));
     }
 
     Work work() {
@@ -143,6 +143,11 @@ public record Member(
     /** Returns the name of the instance of a client that joins. */
     public static String instance(Client client, Profile profile) {
         return of("", client.id(), client.address().getHostAddress(), profile, Instant.EPOCH).instance;
+    }
+
+    /** Returns the name of an instance with its address, so that a reader finds its log even if no member is listed. */
+    public static String locate(String instance, String address) {
+        return InstanceNames.withAddress(instance, address);
     }
 
     /** Returns the number of a stream thread from its client id. Empty for other clients. */
@@ -250,8 +255,7 @@ public record Member(
                     tasks,
                     partitions,
                     endpoint,
-                    instance.orElseGet(
-                            () -> InstanceNames.of(clientId, address, instanceId, endpoint, Optional.empty())),
+                    instance.orElseGet(() -> InstanceNames.withoutHost(clientId, address, instanceId, endpoint)),
                     heartbeatInterval,
                     sessionTimeout,
                     rebalanceTimeout,

@@ -132,7 +132,9 @@ public sealed interface MemberEvent {
 
         /** Returns what only one member can have at a time: the active tasks, or the partitions of a plain consumer. */
         List<String> exclusive(GroupKind kind) {
-            return (kind == GroupKind.STREAMS ? tasks.map(Tasks::active) : partitions.map(Partitions::names))
+            return (kind == GroupKind.STREAMS
+                            ? tasks.map(Tasks::active)
+                            : partitions.filter(own -> !own.shared()).map(Partitions::names))
                     .orElse(List.of());
         }
 

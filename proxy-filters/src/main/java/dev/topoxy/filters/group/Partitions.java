@@ -14,8 +14,9 @@ import org.apache.kafka.common.TopicPartition;
  * The partitions that a member reads.
  *
  * @param byTopic sorted partition numbers, by sorted topic names
+ * @param shared whether other members may read them too, as in a share group
  */
-public record Partitions(Map<String, List<Integer>> byTopic) {
+public record Partitions(Map<String, List<Integer>> byTopic, boolean shared) {
 
     public static final Partitions NONE = new Partitions(Map.of());
 
@@ -36,10 +37,18 @@ public record Partitions(Map<String, List<Integer>> byTopic) {
         byTopic = Collections.unmodifiableMap(sorted);
     }
 
+    public Partitions(Map<String, List<Integer>> byTopic) {
+        this(byTopic, false);
+    }
+
     public static Partitions of(Collection<TopicPartition> partitions) {
         return new Partitions(partitions.stream()
                 .collect(Collectors.groupingBy(
                         TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList()))));
+    }
+
+    Partitions asShared() {
+        return new Partitions(byTopic, true);
     }
 
     public boolean contains(String topic, int partition) {
@@ -72,6 +81,6 @@ public record Partitions(Map<String, List<Integer>> byTopic) {
                 numbers.stream()
                         .filter(number -> !others.contains(topic, number))
                         .toList()));
-        return new Partitions(rest);
+        return new Partitions(rest, shared);
     }
 }

@@ -5,6 +5,6 @@ public enum Protocol {
     STREAMS,
     CLASSIC,
     CONSUMER,
-    /** Only used to verify clients. The members of share groups are not tracked. */
+    /** Several members of a share group may read the same partition. They acknowledge records instead of committing. */
     SHARE
 }

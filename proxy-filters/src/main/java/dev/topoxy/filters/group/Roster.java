@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 
 /**
@@ -57,5 +58,18 @@ public record Roster(int epoch, GroupKind kind, int processes, List<Entry> membe
         member.assignment().topicPartitions().forEach(each -> partitions.put(each.topicName(), each.partitions()));
         Profile profile = Profile.ofConsumer(Optional.ofNullable(member.instanceId()), member.subscribedTopicNames());
         return new Entry(member.memberId(), profile, Work.of(new Partitions(partitions)));
+    }
+
+    /** Returns the members of a share group. */
+    public static Roster of(ShareGroupDescribeResponseData.DescribedGroup group) {
+        List<Entry> members = group.members().stream().map(Roster::entry).toList();
+        return new Roster(group.groupEpoch(), GroupKind.CONSUMER, members.size(), members, Optional.empty());
+    }
+
+    private static Entry entry(ShareGroupDescribeResponseData.Member member) {
+        Map<String, List<Integer>> partitions = new HashMap<>();
+        member.assignment().topicPartitions().forEach(each -> partitions.put(each.topicName(), each.partitions()));
+        Profile profile = Profile.ofConsumer(Optional.empty(), member.subscribedTopicNames());
+        return new Entry(member.memberId(), profile, Work.of(new Partitions(partitions).asShared()));
     }
 }

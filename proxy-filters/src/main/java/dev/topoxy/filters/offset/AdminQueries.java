@@ -1,25 +1,30 @@
 package dev.topoxy.filters.offset;
 
+import dev.topoxy.filters.offset.BrokerQueries.ShareOffset;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -77,14 +82,32 @@ public final class AdminQueries implements BrokerQueries {
             partitions.forEach((group, asked) -> specs.put(
                     group, new ListConsumerGroupOffsetsSpec().topicPartitions(asked.isEmpty() ? null : asked)));
             var result = admin.listConsumerGroupOffsets(specs);
-            return group -> result.partitionsToOffsetAndMetadata(group).thenApply(AdminQueries::withoutNulls);
+            return group ->
+                    result.partitionsToOffsetAndMetadata(group).thenApply(offsets -> mapValues(offsets, Optional::of));
         });
     }
 
-    private static Map<TopicPartition, Optional<OffsetAndMetadata>> withoutNulls(
-            Map<TopicPartition, OffsetAndMetadata> offsets) {
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
+            Map<String, Set<TopicPartition>> partitions) {
+        return ask(partitions.keySet(), admin -> {
+            Map<String, ListShareGroupOffsetsSpec> specs = new HashMap<>();
+            partitions.forEach((group, asked) ->
+                    specs.put(group, new ListShareGroupOffsetsSpec().topicPartitions(asked.isEmpty() ? null : asked)));
+            var result = admin.listShareGroupOffsets(specs);
+            return group -> result.partitionsToOffsetInfo(group)
+                    .thenApply(offsets -> mapValues(
+                            offsets, each -> each.lag().map(lag -> new ShareOffset(each.startOffset(), lag))));
+        });
+    }
+
+    /** The admin client returns null for a partition without an offset. */
+    private static <T, R> Map<TopicPartition, Optional<R>> mapValues(
+            Map<TopicPartition, T> offsets, Function<T, Optional<R>> convert) {
         return offsets.entrySet().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> Optional.ofNullable(each.getValue())));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        each -> Optional.ofNullable(each.getValue()).flatMap(convert)));
     }
 
     @Override
@@ -146,24 +169,43 @@ public final class AdminQueries implements BrokerQueries {
                 .collect(Collectors.toSet());
     }
 
-    /** Each kind of group has its own request. The other one fails as if the group did not exist. */
+    /** Each kind of group has its own request. The others fail as if the group did not exist. */
     @Override
     public Map<String, Boolean> haveMembers(Set<String> groups) {
-        Answers<String, Boolean> consumers = ask(groups, admin -> {
-            var result = admin.describeConsumerGroups(groups).describedGroups();
-            return group ->
-                    future(result, group).thenApply(each -> !each.members().isEmpty());
+        Map<String, Boolean> found = new HashMap<>();
+        Set<String> others = describe(
+                groups,
+                (admin, ids) -> admin.describeConsumerGroups(ids).describedGroups(),
+                ConsumerGroupDescription::members,
+                found);
+        others = describe(
+                others,
+                (admin, ids) -> admin.describeStreamsGroups(ids).describedGroups(),
+                StreamsGroupDescription::members,
+                found);
+        describe(
+                others,
+                (admin, ids) -> admin.describeShareGroups(ids).describedGroups(),
+                ShareGroupDescription::members,
+                found);
+        return found;
+    }
+
+    /** Adds whether the groups of one kind have members, and returns the groups that are not of this kind. */
+    private <D> Set<String> describe(
+            Set<String> groups,
+            BiFunction<Admin, Set<String>, Map<String, KafkaFuture<D>>> send,
+            Function<D, Collection<?>> members,
+            Map<String, Boolean> found) {
+        Answers<String, D> answers = ask(groups, admin -> {
+            Map<String, KafkaFuture<D>> result = send.apply(admin, groups);
+            return group -> future(result, group);
         });
-        Set<String> others = new HashSet<>(consumers.errors().keySet());
-        others.removeIf(group -> !(consumers.errors().get(group) instanceof GroupIdNotFoundException));
-        Answers<String, Boolean> streams = ask(others, admin -> {
-            var result = admin.describeStreamsGroups(others).describedGroups();
-            return group ->
-                    future(result, group).thenApply(each -> !each.members().isEmpty());
-        });
-        Map<String, Boolean> all = new HashMap<>(consumers.values());
-        all.putAll(streams.values());
-        return all;
+        answers.values()
+                .forEach((id, group) -> found.put(id, !members.apply(group).isEmpty()));
+        return groups.stream()
+                .filter(id -> answers.errors().get(id) instanceof GroupIdNotFoundException)
+                .collect(Collectors.toSet());
     }
 
     static <K, T> KafkaFuture<T> future(Map<K, KafkaFuture<T>> futures, K key) {

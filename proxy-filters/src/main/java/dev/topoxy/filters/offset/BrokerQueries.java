@@ -32,6 +32,14 @@ public interface BrokerQueries {
     /** The place and the timestamp of a record. */
     record Stamp(long offset, Instant time) {}
 
+    /**
+     * How far a share group has got in a partition.
+     *
+     * @param start all records before this offset are done
+     * @param lag the later records that are not
+     */
+    record ShareOffset(long start, long lag) {}
+
     /** Returns why the brokers cannot be asked now, and how to change that. Does not block. */
     Optional<String> whyUnavailable();
 
@@ -43,6 +51,12 @@ public interface BrokerQueries {
      */
     Answers<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> commits(
             Map<String, Set<TopicPartition>> partitions);
+
+    /** Like {@link #commits}, for share groups. Brokers before 4.2 do not tell the lag, so their answers are empty. */
+    default Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
+            Map<String, Set<TopicPartition>> partitions) {
+        return Answers.none();
+    }
 
     /** Returns one bound of each partition. Needs DESCRIBE on the topics. */
     Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound);

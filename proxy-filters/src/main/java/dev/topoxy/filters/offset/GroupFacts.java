@@ -29,6 +29,7 @@ public record GroupFacts(
         List<Trail> trails,
         boolean readsCommitted,
         boolean hasHadMembers,
+        boolean isShareGroup,
         Optional<Members> members,
         boolean incomplete,
         Optional<String> whyUnknown) {
@@ -76,6 +77,7 @@ public record GroupFacts(
                 List.copyOf(trails.values()),
                 parts.stream().anyMatch(GroupFacts::readsCommitted),
                 parts.stream().anyMatch(GroupFacts::hasHadMembers),
+                parts.stream().anyMatch(GroupFacts::isShareGroup),
                 parts.stream()
                         .flatMap(part -> part.members.stream())
                         .max(Comparator.comparing(Members::at).thenComparing(Members::any)),
@@ -94,6 +96,7 @@ public record GroupFacts(
                 trails,
                 readsCommitted,
                 hasHadMembers,
+                isShareGroup,
                 members,
                 incomplete,
                 whyUnknown);
@@ -113,6 +116,7 @@ public record GroupFacts(
                 trails,
                 readsCommitted,
                 hasHadMembers,
+                isShareGroup,
                 members,
                 false,
                 Optional.empty());

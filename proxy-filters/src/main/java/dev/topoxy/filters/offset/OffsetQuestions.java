@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param transactions the first offsets of open transactions whose producers are unknown
  * @param members whether to ask if the group has members
  * @param readsCommitted whether the last stable offsets belong to the ends
+ * @param isShareGroup whether its offsets need the requests of share groups
  */
 public record OffsetQuestions(
         boolean allCommits,
@@ -22,7 +23,8 @@ public record OffsetQuestions(
         Set<TopicPartition> starts,
         Map<TopicPartition, Long> transactions,
         boolean members,
-        boolean readsCommitted) {
+        boolean readsCommitted,
+        boolean isShareGroup) {
 
     /** Returns the number of partitions in the largest request, or 0 if there is nothing to ask. */
     int size() {
@@ -43,6 +45,7 @@ public record OffsetQuestions(
                 starts,
                 transactions,
                 ofGroup && members,
-                readsCommitted);
+                readsCommitted,
+                isShareGroup);
     }
 }

@@ -77,6 +77,11 @@ public final class OffsetTracker {
                 .toList();
     }
 
+    /** Returns the topics in which a group has committed offsets. */
+    public Set<String> committedTopics(String groupId) {
+        return read(groupId, TrackedOffsets::committedTopics).orElse(Set.of());
+    }
+
     /** Returns what this proxy itself has seen of a group. */
     public Optional<GroupFacts> find(String groupId) {
         Optional<String> why = whyNoQueries();
@@ -86,7 +91,7 @@ public final class OffsetTracker {
     /** Returns the facts of a group that this proxy has not seen. */
     public GroupFacts nothingSeen() {
         return new GroupFacts(
-                id, List.of(), List.of(), List.of(), false, false, Optional.empty(), false, whyNoQueries());
+                id, List.of(), List.of(), List.of(), false, false, false, Optional.empty(), false, whyNoQueries());
     }
 
     /** Returns whether the brokers have accepted a commit of the group's reader through this proxy. */

@@ -78,6 +78,7 @@ final class PolledGroup {
                 List.of(),
                 false,
                 true,
+                false,
                 Optional.empty(),
                 whyIncomplete.isPresent(),
                 whyIncomplete.or(() -> whyNoQueries));

@@ -103,13 +103,14 @@ final class QueryRound {
             }
         });
         long askedAt = tracker.millis();
-        var answers = brokers.commits(asked);
+        var answers = new GroupPositions(tracker, brokers).ask(asked, this::isShareGroup);
         answers.errors()
                 .forEach((id, error) -> tracker.changeIfKnown(id, group -> fail(group, QueryHistory.GROUP, error)));
         groups.keySet().removeAll(answers.errors().keySet());
         answers.values()
                 .forEach((id, offsets) -> tracker.changeIfKnown(id, group -> {
                     Set<TopicPartition> names = asked.getOrDefault(id, Set.of());
+                    group.isShareGroup(isShareGroup(id));
                     if (names.isEmpty()) {
                         group.queries().markListed();
                         offsets.keySet()
@@ -118,9 +119,14 @@ final class QueryRound {
                     offsets.forEach((name, offset) -> group.change(
                             name, partition -> recordCommit(id, partition, CommittedOffset.of(name, offset), askedAt)));
                     names.stream()
-                            .filter(name -> !offsets.containsKey(name))
+                            .filter(name -> !offsets.containsKey(name) && !isShareGroup(id))
                             .forEach(name -> fail(group, name.topic(), new AuthorizationException("skipped")));
                 }));
+    }
+
+    private boolean isShareGroup(String groupId) {
+        OffsetQuestions questions = groups.get(groupId);
+        return questions != null && questions.isShareGroup();
     }
 
     private void recordCommit(String groupId, TrackedPartition partition, CommittedOffset offset, long askedAt) {

@@ -36,6 +36,8 @@ public final class StoppedGroups {
         CHECKPOINT,
         /** The same, for consumers that assign their partitions themselves. */
         CHECKPOINT_WITHOUT_MEMBERS,
+        /** The same, for a share group. */
+        CHECKPOINT_OF_SHARE_GROUP,
         /** It has used a proxy, and may never have committed. */
         SEEN,
         /** The brokers list it. It may never have used a proxy, so it only counts if records have waited since before the start. */
@@ -119,7 +121,7 @@ public final class StoppedGroups {
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> askForCommits(BrokerQueries brokers) {
         Map<String, Set<TopicPartition>> everything = new HashMap<>();
         pending.keySet().forEach(id -> everything.put(id, Set.of()));
-        var answers = brokers.commits(everything);
+        var answers = new GroupPositions(tracker, brokers).ask(everything, this::isShareGroup);
         answers.errors().forEach((id, error) -> {
             if (!(error instanceof RetriableException)) {
                 pending.remove(id);
@@ -136,10 +138,14 @@ public final class StoppedGroups {
         return commits;
     }
 
+    private boolean isShareGroup(String id) {
+        Candidate candidate = pending.get(id);
+        return candidate != null && candidate.source == Source.CHECKPOINT_OF_SHARE_GROUP;
+    }
+
     private void dropWithoutOffsets(String id) {
         Candidate gone = pending.remove(id);
-        boolean hadOffsets =
-                gone != null && (gone.source == Source.CHECKPOINT || gone.source == Source.CHECKPOINT_WITHOUT_MEMBERS);
+        boolean hadOffsets = gone != null && gone.source != Source.SEEN && gone.source != Source.BROKERS;
         if (hadOffsets && tracker.get(id) == null) {
             tracker.deleted(id);
         }
@@ -179,6 +185,7 @@ public final class StoppedGroups {
             if (candidate.source != Source.CHECKPOINT_WITHOUT_MEMBERS) {
                 group.expectMembers();
             }
+            group.isShareGroup(candidate.source == Source.CHECKPOINT_OF_SHARE_GROUP);
             if (candidate.source == Source.BROKERS) {
                 group.markOnlyListed();
             }

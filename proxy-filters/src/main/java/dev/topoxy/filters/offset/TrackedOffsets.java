@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class TrackedOffsets {
     private boolean readsCommitted;
     private boolean hadMembers;
     private boolean hasMembers;
+    private boolean isShareGroup;
     private boolean hasCommittedHere;
     private boolean isOnlyListed;
 
@@ -74,6 +76,13 @@ final class TrackedOffsets {
     /** Returns whether members read a topic through this proxy, or are about to. */
     boolean readsHere(String topic) {
         return (hasMembers || !hadMembers) && partitions.hasTopic(topic);
+    }
+
+    Set<String> committedTopics() {
+        return partitions.stream()
+                .filter(each -> each.commit().offset() >= 0)
+                .map(each -> each.name().topic())
+                .collect(Collectors.toSet());
     }
 
     void remove(Set<TopicPartition> names) {
@@ -159,6 +168,10 @@ final class TrackedOffsets {
         return isOnlyListed && !hasCommittedHere;
     }
 
+    void isShareGroup(boolean is) {
+        isShareGroup = is;
+    }
+
     boolean readsCommitted() {
         return readsCommitted;
     }
@@ -230,6 +243,7 @@ final class TrackedOffsets {
                         .toList(),
                 readsCommitted,
                 hadMembers,
+                isShareGroup,
                 queries.members(now),
                 incomplete,
                 incomplete ? Optional.of(TOO_MANY) : whyNoQueries.or(queries::refusal));

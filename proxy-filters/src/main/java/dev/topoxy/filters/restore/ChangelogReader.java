@@ -81,6 +81,11 @@ public record ChangelogReader(
             return from >= 0 && from <= start;
         }
 
+        /** Returns whether this read repeats the progress of another one from the start, as after a restart. */
+        public boolean startsOver(Read earlier) {
+            return name().equals(earlier.name()) && isFromStart() && earlier.position > start;
+        }
+
         /** Returns whether this read begins where another one has ended, as after a lost connection. */
         public boolean continues(Read earlier) {
             return name().equals(earlier.name())

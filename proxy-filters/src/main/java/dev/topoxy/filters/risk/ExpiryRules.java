@@ -109,9 +109,10 @@ final class ExpiryRules {
         return first.deadline.map(risk::by).orElse(risk);
     }
 
-    /** Returns whether the offsets of an application are on their way to expire, because its group is empty. */
+    /** Returns whether offsets are on their way to expire, because their group is empty. Those of share groups never do. */
     static boolean isEmptyWithOffsets(Application application) {
         return application.membership().members().isEmpty()
+                && !application.offsets().isShareGroup()
                 && (application.discovered().isPresent()
                         || (application.observed().isComplete()
                                 && !application.offsets().runsElsewhere()))

@@ -19,6 +19,7 @@ record ClientName(ClientRole role, String process, String stem) {
             + "|(?:StreamThread|StateUpdater)-\\d{1,9}-(?:\\d{1,9}_\\d{1,9}-)?(consumer|restore-consumer|producer))");
 
     private static final Pattern PROCESS_ID = Pattern.compile("-\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final Pattern TOOL = Pattern.compile("adminclient-\\d+");
     private static final int PROCESS_ID_LENGTH = 37;
 
     static ClientName of(String clientId) {
@@ -46,6 +47,11 @@ record ClientName(ClientRole role, String process, String stem) {
     /** Returns whether no other process has this name, unless it has copied it. */
     boolean isUnique() {
         return stem.length() < process.length();
+    }
+
+    /** Returns whether this is the default client id of Kafka's tools. */
+    boolean isTool() {
+        return TOOL.matcher(process).matches();
     }
 
     boolean isStreams() {

@@ -86,6 +86,17 @@ public record Failure(
         return target.topic;
     }
 
+    /**
+     * Returns whether a broker has refused to describe a topic to a client that is not part of Kafka Streams. Many libraries
+     * go on without the topic and only ask again after minutes, so a pause between such errors means nothing.
+     */
+    public boolean withholdsTopic() {
+        return operation() == Operation.DESCRIBE
+                && source.role == ClientRole.OTHER
+                && target.partition.isEmpty()
+                && Refusals.NO_TOPIC.contains(error);
+    }
+
     /** Returns whether both are the same error for the same operation, topic and user. */
     boolean isLike(Failure other) {
         return operation() == other.operation()
@@ -98,9 +109,9 @@ public record Failure(
 
     /** Returns this failure, continued by one that is like it and has just happened. */
     Failure then(Failure next) {
-        // Only a heartbeat ends these, however long the application takes to restart.
+        // Only a success ends these, however long the application takes to restart or to ask again.
         boolean lasts = !succeededSince
-                && (operation() == Operation.ASSIGNMENT || operation().precedesMembership());
+                && (operation() == Operation.ASSIGNMENT || operation().precedesMembership() || withholdsTopic());
         if (!lasts && next.last.isAfter(last.plus(MAX_PAUSE))) {
             return next;
         }
@@ -125,7 +136,9 @@ public record Failure(
 
     /** Returns what two proxies have seen of the same failure in the same partition. The other one is not later. */
     Failure withEarlier(Failure earlier) {
-        if (first.isAfter(earlier.last.plus(MAX_PAUSE)) || (earlier.succeededSince && Refusals.isRetriable(this))) {
+        boolean lasts = !earlier.succeededSince && withholdsTopic();
+        if ((!lasts && first.isAfter(earlier.last.plus(MAX_PAUSE)))
+                || (earlier.succeededSince && Refusals.isRetriable(this))) {
             return this;
         }
         Instant start = first.isBefore(earlier.first) ? first : earlier.first;

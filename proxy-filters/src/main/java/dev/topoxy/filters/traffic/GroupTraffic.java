@@ -219,12 +219,12 @@ final class GroupTraffic {
         }
     }
 
-    /** Returns whether an instance at the address of a failure has joined after it. */
-    synchronized boolean hasJoinedAfter(Failure failure) {
+    /** Returns whether an instance at the address of a failure has joined after a time. */
+    synchronized boolean hasJoinedAfter(Failure failure, Instant time) {
         return instances.values().stream()
                 .anyMatch(
                         each -> each.source().address().equals(failure.source().address())
-                                && each.joined().isAfter(failure.last()));
+                                && each.joined().isAfter(time));
     }
 
     synchronized List<Failure> failures() {

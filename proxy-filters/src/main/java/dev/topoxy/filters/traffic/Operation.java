@@ -17,6 +17,7 @@ public enum Operation {
     /** Deleting processed records from a repartition topic. */
     PURGE,
     FETCH_OFFSETS,
+    /** Committing offsets, or acknowledging records in a share group. */
     COMMIT,
     /** Finding the coordinator of a transactional id. */
     FIND_TRANSACTION,

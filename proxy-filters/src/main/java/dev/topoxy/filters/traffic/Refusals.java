@@ -22,6 +22,11 @@ final class Refusals {
             Errors.FENCED_MEMBER_EPOCH,
             Errors.STALE_MEMBER_EPOCH)::contains);
 
+    /** What a broker says instead of describing a topic that a client cannot use. */
+    static final Set<String> NO_TOPIC = names(
+            Set.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.TOPIC_AUTHORIZATION_FAILED, Errors.INVALID_TOPIC_EXCEPTION)
+                    ::contains);
+
     private Refusals() {}
 
     private static Set<String> names(Predicate<Errors> filter) {
@@ -32,8 +37,10 @@ final class Refusals {
         return RETRIABLE.contains(failure.error()) || REJOIN.contains(failure.error());
     }
 
-    /** Returns whether a broker has denied access, or has refused a login or a join. */
+    /** Returns whether a broker has denied access, has refused a login or a join, or withholds a topic. */
     static boolean keepsOut(Failure failure) {
-        return DENIED.contains(failure.error()) || (failure.operation().precedesMembership() && !isRetriable(failure));
+        return DENIED.contains(failure.error())
+                || failure.withholdsTopic()
+                || (failure.operation().precedesMembership() && !isRetriable(failure));
     }
 }

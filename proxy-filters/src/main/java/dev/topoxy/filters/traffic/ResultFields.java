@@ -21,6 +21,19 @@ public final class ResultFields {
                     .error("error_code", null)
                     .topics("responses", "topic", "topic_id")
                     .partitions("partitions", "partition_index", "error_code", null),
+            new ResultFields(ApiKeys.SHARE_FETCH, Operation.READ)
+                    .topics("responses", null, "topic_id")
+                    .partitions("partitions", "partition_index", "error_code", "error_message"),
+            new ResultFields(ApiKeys.SHARE_FETCH, Operation.COMMIT)
+                    .id("group_id")
+                    .error("error_code", null)
+                    .topics("responses", null, "topic_id")
+                    .partitions("partitions", "partition_index", "acknowledge_error_code", null),
+            new ResultFields(ApiKeys.SHARE_ACKNOWLEDGE, Operation.COMMIT)
+                    .id("group_id")
+                    .error("error_code", null)
+                    .topics("responses", null, "topic_id")
+                    .partitions("partitions", "partition_index", "error_code", null),
             new ResultFields(ApiKeys.PRODUCE, Operation.WRITE)
                     .transaction("transactional_id")
                     .topics("responses", "name", "topic_id")
@@ -173,7 +186,7 @@ public final class ResultFields {
         return this;
     }
 
-    private ResultFields topics(String path, String name, @Nullable String idName) {
+    private ResultFields topics(String path, @Nullable String name, @Nullable String idName) {
         topicsPath = path + ".";
         topics = inResponse("", path);
         topicName = inResponse(topicsPath, name);

@@ -134,6 +134,8 @@ final class ResultObserver implements FieldObserver {
         }
         if (kind == Kind.CREATED) {
             traffic.used(topic, Kind.DESCRIBED, client.now());
+        }
+        if (fields.operation == Operation.CREATE) {
             succeeded(traffic, Operation.DESCRIBE, topic, FailureLog.NO_PARTITION);
         }
     }
@@ -211,7 +213,10 @@ final class ResultObserver implements FieldObserver {
     }
 
     private @Nullable String topic(Exchange exchange) {
-        return fields.topicName == null ? null : client.names().nameIn(exchange, fields.topicName, fields.topicId);
+        if (fields.topicName != null) {
+            return client.names().nameIn(exchange, fields.topicName, fields.topicId);
+        }
+        return fields.topicId == null ? null : client.names().nameIn(exchange, fields.topicId);
     }
 
     private static long number(Exchange exchange, @Nullable Field field) {

@@ -60,9 +60,12 @@ public final class TopicNames {
      * @param id null if no version of the API has topic ids
      */
     public @Nullable String nameIn(Exchange exchange, Field name, @Nullable Field id) {
-        if (id == null || exchange.number(name) > 0) {
-            return intern(exchange, name);
-        }
+        return id == null || exchange.number(name) > 0 ? intern(exchange, name) : nameIn(exchange, id);
+    }
+
+    /** Like {@link #nameIn(Exchange, Field, Field)}, for an API that only has ids. */
+    @Nullable
+    String nameIn(Exchange exchange, Field id) {
         Topic topic = find(exchange.number(id), exchange.lowBits(id));
         return topic == null ? null : topic.name;
     }

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -37,9 +36,6 @@ public final class Traffic implements Feature {
 
     private static final Duration RECENTLY = Duration.ofMinutes(1);
     private static final int MAX_TOPIC_LENGTH = 249;
-
-    /** The default client id of Kafka's tools. */
-    private static final Pattern ADMIN_CLIENT = Pattern.compile("adminclient-\\d+");
 
     private final TopicNames names;
     private final Attribution attribution;
@@ -137,7 +133,7 @@ public final class Traffic implements Feature {
      */
     public void committedWithoutMember(String groupId, Client client, Collection<String> topics) {
         ClientName name = ClientName.of(client.id());
-        if (name.isStreams() || ADMIN_CLIENT.matcher(client.id()).matches()) {
+        if (name.isStreams() || name.isTool()) {
             return;
         }
         Instant now = Instant.ofEpochMilli(clock.millis());
@@ -246,7 +242,7 @@ public final class Traffic implements Feature {
 
     /** Returns the latest clients that brokers have kept out, and that are not known to be members. */
     public List<RejectedClient> rejectedClients() {
-        return store.rejectedClients();
+        return store.rejectedClients(names);
     }
 
     /** Unlike the event for a rejected member, the response of the streams protocol says why. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,9 +121,11 @@ final class TrafficStore {
             return Optional.of(failure.target().id())
                     .filter(attribution.groups(Attribution.Key.of(match, client, failure.source()))::contains);
         }
-        return attribution
-                .group(Attribution.Key.of(Match.SAME_PROCESS, client, failure.source()))
-                .filter(groupId -> client.isStreams() || isOfPlainConsumer(failure, group(groupId)));
+        List<String> owners =
+                attribution.groups(Attribution.Key.of(Match.SAME_PROCESS, client, failure.source())).stream()
+                        .filter(groupId -> client.isStreams() || isOfPlainConsumer(failure, group(groupId)))
+                        .toList();
+        return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
     }
 
     /** Unrelated programs share the default client id of their library, so only errors in the group's input count. */
@@ -152,6 +155,8 @@ final class TrafficStore {
                     && !failure.operation().precedesMembership()
                     && failure.last().isAfter(now.minus(BEFORE_JOIN))) {
                 failed(client, failure);
+            } else if (failure.withholdsTopic() && failure.last().isAfter(now.minus(STRANGER_EXPIRY))) {
+                stranger(key).failed(failure);
             }
         }
         List<TopicUse.Use> uses = stranger.topicUse(names, now.toEpochMilli()).uses();
@@ -164,20 +169,32 @@ final class TrafficStore {
 
     /** Returns whether a later process of the same application has become a member since. */
     private boolean hasGotIn(ClientName client, Failure failure) {
+        // The same process may still join without a withheld topic. librdkafka leaves it out of its subscription.
+        Instant after = failure.last().plus(failure.withholdsTopic() ? BEFORE_JOIN : Duration.ZERO);
         return attribution.groups(Attribution.Key.of(Match.SAME_HOST, client, failure.source())).stream()
                 .map(groups::get)
-                .anyMatch(group -> group != null && group.hasJoinedAfter(failure));
+                .anyMatch(group -> group != null && group.hasJoinedAfter(failure, after));
+    }
+
+    /** Returns whether a missing topic is no fault: a tool has only looked for it, or it has been created since. */
+    private static boolean isHarmless(ClientName client, Failure failure, TopicNames names) {
+        return failure.error().equals(Errors.UNKNOWN_TOPIC_OR_PARTITION.name())
+                && (client.isTool()
+                        || names.topic(failure.topic())
+                                .filter(known ->
+                                        known.learnedMillis() >= failure.first().toEpochMilli())
+                                .isPresent());
     }
 
     /** Returns the strangers that brokers keep out, latest first. One that restarts with new process ids is listed once. */
-    List<RejectedClient> rejectedClients() {
+    List<RejectedClient> rejectedClients(TopicNames names) {
         List<RejectedClient> all = new ArrayList<>();
         for (Map.Entry<Attribution.Key, GroupTraffic> stranger : strangers.entries()) {
             Attribution.Key key = stranger.getKey();
             ClientName name = ClientName.of(key.streams() ? ClientRole.CONSUMER : ClientRole.OTHER, key.name());
             stranger.getValue().failures().stream()
                     .filter(failure -> Refusals.keepsOut(failure) && !failure.succeededSince())
-                    .filter(failure -> !hasGotIn(name, failure))
+                    .filter(failure -> !hasGotIn(name, failure) && !isHarmless(name, failure, names))
                     .forEach(failure -> all.add(new RejectedClient(key.name(), failure)));
         }
         all.sort(Comparator.comparing((RejectedClient each) -> each.failure().last())

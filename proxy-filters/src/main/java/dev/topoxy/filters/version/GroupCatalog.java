@@ -251,10 +251,8 @@ public final class GroupCatalog {
         return topologyState(id)
                 .topology()
                 .map(topology -> UsedNames.of(id, topology))
-                .or(() -> versions.watcher()
-                        .find(id)
-                        .filter(seen -> shows(id) && !seen.topics().inputs().isEmpty())
-                        .map(seen -> UsedNames.of(id, seen.topics())));
+                .or(() ->
+                        versions.watcher().topics(id).filter(any -> shows(id)).map(topics -> UsedNames.of(id, topics)));
     }
 
     /** Returns why the latest description of a group was rejected, if it was. Does not block. */

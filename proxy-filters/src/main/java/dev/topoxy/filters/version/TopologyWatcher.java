@@ -55,6 +55,7 @@ public final class TopologyWatcher {
     private final GroupRegistry registry;
     private final Function<String, TopicUse> traffic;
     private final Supplier<List<String>> withOffsets;
+    private final Function<String, Set<String>> committedTopics;
     private final InstantSource clock;
     private final BoundedMap<String, Run> runs;
     private final Shared<SeenTopology> elsewhere;
@@ -65,17 +66,20 @@ public final class TopologyWatcher {
      *
      * @param traffic returns the topics that the clients of a group use at this proxy
      * @param withOffsets returns the groups with offsets at this proxy, which need not have members
+     * @param committedTopics returns the topics in which such a group has offsets
      */
     public TopologyWatcher(
             Fleet fleet,
             Function<String, TopicUse> traffic,
             Supplier<List<String>> withOffsets,
+            Function<String, Set<String>> committedTopics,
             HeapShare share,
             InstantSource clock) {
         this.fleet = fleet;
         this.registry = fleet.groups();
         this.traffic = traffic;
         this.withOffsets = withOffsets;
+        this.committedTopics = committedTopics;
         this.clock = clock;
         this.runs = new BoundedMap<>(share);
         this.elsewhere = fleet.share(
@@ -124,6 +128,7 @@ public final class TopologyWatcher {
     /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
     Set<String> groupIds() {
         Set<String> ids = idsHere();
+        ids.addAll(withOffsets.get());
         ids.addAll(fleet.groupIds());
         registry.streams().view().forEach(view -> ids.add(view.groupId()));
         ids.addAll(discovered.ids());
@@ -136,6 +141,18 @@ public final class TopologyWatcher {
         Set<String> topics = new HashSet<>(use.topics(Kind.READ));
         topics.addAll(use.topics(Kind.SUBSCRIBED));
         return topics;
+    }
+
+    /** Returns the topics of a group that reads any. Its offsets still tell them when no proxy remembers its traffic. */
+    Optional<Topics> topics(String groupId) {
+        Predicate<Topics> hasInputs = topics -> !topics.inputs().isEmpty();
+        return find(groupId).map(SeenTopology::topics).filter(hasInputs).or(() -> {
+            List<String> inputs = committedTopics.apply(groupId).stream()
+                    .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
+                    .toList();
+            return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
+                    .filter(hasInputs);
+        });
     }
 
     /** Returns whether clients of a group use or have used this proxy. */

@@ -55,6 +55,7 @@ class LedgerTest {
                 List.copyOf(trails.values()),
                 false,
                 true,
+                false,
                 Optional.empty(),
                 false,
                 Optional.empty());

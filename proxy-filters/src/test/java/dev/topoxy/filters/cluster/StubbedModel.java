@@ -28,6 +28,7 @@ import dev.topoxy.filters.version.TopologyWatcher;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -130,7 +131,8 @@ public final class StubbedModel {
     private ApplicationSources sources() {
         // Stores have the time of the system.
         InstantSource storeTime = history.isPresent() ? InstantSource.system() : clock;
-        var watcher = new TopologyWatcher(fleet, group -> TopicUse.NONE, List::of, groupsShare, storeTime);
+        var watcher =
+                new TopologyWatcher(fleet, group -> TopicUse.NONE, List::of, group -> Set.of(), groupsShare, storeTime);
         watcher.include(discovered);
         var versions = new TopologyVersions(
                 watcher,

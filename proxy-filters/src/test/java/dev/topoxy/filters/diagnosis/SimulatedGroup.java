@@ -99,6 +99,7 @@ public final class SimulatedGroup {
                 known.outputs(),
                 known.lastCommit(),
                 known.withoutMembers(),
+                known.isShareGroup(),
                 known.commitInterval(),
                 known.usualPause(),
                 lastStall,

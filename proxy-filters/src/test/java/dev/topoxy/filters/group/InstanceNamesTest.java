@@ -23,7 +23,8 @@ class InstanceNamesTest {
         "shop-StreamThread-1-consumer, 10.0.0.5, , , , shop",
         GENERATED + ", 10.0.0.5, , , , 10.0.0.5",
         "consumer-billing-1, 10.0.0.5, , , , 10.0.0.5",
-        "rdkafka, 127.0.0.1, , , , rdkafka",
+        "rdkafka, 127.0.0.1, , , , rdkafka (build-7)",
+        "billing, 127.0.0.1, , , , billing",
         GENERATED + ", 127.0.0.1, , , , localhost (e264994a)",
         GENERATED + ", 127.0.0.1, , , shop-7d4f, shop-7d4f",
         "shop-StreamThread-1-consumer, 127.0.0.1, , , shop-7d4f, shop (shop-7d4f)"
@@ -40,7 +41,8 @@ class InstanceNamesTest {
                         address,
                         Optional.ofNullable(instanceId),
                         Optional.ofNullable(endpoint),
-                        Optional.ofNullable(pod)))
+                        Optional.ofNullable(pod),
+                        Optional.of("build-7")))
                 .isEqualTo(name);
     }
 
@@ -62,6 +64,13 @@ class InstanceNamesTest {
                 .containsExactly("shop (10.0.0.5)", "shop (10.0.0.5)", "shop (10.0.0.6)");
         assertThat(names(thread(1, "10.0.0.5", "p"), thread(1, "10.0.0.5", "q")))
                 .containsExactly("shop (p)", "shop (q)");
+    }
+
+    @Test
+    void a_text_adds_the_address_to_a_name_that_replicas_may_share() {
+        assertThat(Member.locate("shop", "10.0.0.5")).isEqualTo("shop at 10.0.0.5");
+        assertThat(Member.locate("shop (10.0.0.5)", "10.0.0.5")).isEqualTo("shop (10.0.0.5)");
+        assertThat(Member.locate("shop-7d4f", "127.0.0.1")).isEqualTo("shop-7d4f");
     }
 
     @Test

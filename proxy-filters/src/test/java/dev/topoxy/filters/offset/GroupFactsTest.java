@@ -73,6 +73,7 @@ class GroupFactsTest {
                                 random.nextLong(), offset.getAsLong(), time.get(), -1, Trail.Point.NONE)))),
                 random.nextBoolean(),
                 random.nextBoolean(),
+                random.nextBoolean(),
                 maybe(random, new GroupFacts.Members(random.nextBoolean(), time.get())),
                 random.nextBoolean(),
                 maybe(random, "reason " + random.nextInt(3)));

@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -47,10 +48,9 @@ public final class Redaction {
             return event;
         }
         return switch (frame.api()) {
-            case PRODUCE, FETCH -> withoutRecords(frame);
+            case PRODUCE, FETCH, SHARE_FETCH -> withoutRecords(frame);
             case SASL_AUTHENTICATE -> frame instanceof Request request ? withoutPassword(request) : frame;
             case PUSH_TELEMETRY -> frame instanceof Request request ? uncompressed(request) : frame;
-            case SHARE_FETCH -> throw new IllegalArgumentException("The records of share groups cannot be removed");
             default -> frame;
         };
     }
@@ -76,6 +76,10 @@ public final class Redaction {
             records = fetch.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .map(FetchResponseData.PartitionData::records);
+        } else if (body instanceof ShareFetchResponseData fetch) {
+            records = fetch.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(ShareFetchResponseData.PartitionData::records);
         }
         return records.filter(Objects::nonNull).map(MemoryRecords.class::cast).toList();
     }

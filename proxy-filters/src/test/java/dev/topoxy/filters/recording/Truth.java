@@ -16,7 +16,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param brokers the node ids of the brokers that run
  * @param topics the application's topics that exist, by name
  * @param logs the partitions of those topics whose leaders have answered
- * @param commits the offsets of the group; empty if its coordinator has not answered
+ * @param commits the offsets of the group; empty if its coordinator has not answered. For a share group, each is the end
+ *     minus the lag.
  * @param descriptions the coordinator's responses about the group, to the requests in {@link #DESCRIBE_VERSIONS}
  * @param transactions the transactional id of the oldest open transaction in each partition, which starts at the last
  *     stable offset
@@ -32,9 +33,14 @@ public record Truth(
 
     /** The requests that describe a group, with the versions of their recorded responses. */
     public static final Map<ApiKeys, Short> DESCRIBE_VERSIONS = Map.of(
-            ApiKeys.DESCRIBE_GROUPS, (short) 5,
-            ApiKeys.CONSUMER_GROUP_DESCRIBE, (short) 1,
-            ApiKeys.STREAMS_GROUP_DESCRIBE, (short) 0);
+            ApiKeys.DESCRIBE_GROUPS,
+            (short) 5,
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            (short) 1,
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            (short) 1,
+            ApiKeys.STREAMS_GROUP_DESCRIBE,
+            (short) 0);
 
     public record Topic(Uuid id, int partitions) {}
 

@@ -17,6 +17,7 @@ class RarePlansTest {
         "missing-input-b, 272", // a loop ends and returns shortly before the recovery
         "open-transaction, 877", // the transaction was open before the proxy started
         "ordinary-transactional, 817", // the commit after a timeout passes another gateway
+        "paused-streams, 190", // a short pause of the sidecar looks like a slow broker
         "poison-restarts-b, 171", // a new sidecar has not heard the others yet
         "poison-threads-a, 887", // the next thread joins through another gateway
         "restore-4.4, 703", // the member got its tasks during a pause

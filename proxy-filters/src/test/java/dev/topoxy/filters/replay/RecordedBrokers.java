@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -47,6 +48,7 @@ final class RecordedBrokers implements BrokerQueries {
             ApiKeys.SYNC_GROUP,
             ApiKeys.LEAVE_GROUP,
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_HEARTBEAT);
 
     private final Tape tape;
@@ -177,10 +179,32 @@ final class RecordedBrokers implements BrokerQueries {
                 Errors.GROUP_AUTHORIZATION_FAILED,
                 group -> truthAfter(COMMITTING)
                         .commits()
-                        .map(all -> group.equals(tape.recording().name())
+                        .map(all -> group.equals(tape.recording().name()) && !isShareGroup()
                                 ? all
                                 : Map.<TopicPartition, OffsetAndMetadata>of())
                         .map(all -> select(all, partitions.getOrDefault(group, Set.of()))));
+    }
+
+    private boolean isShareGroup() {
+        return tape.lastResponse(Set.of(ApiKeys.SHARE_GROUP_HEARTBEAT), Long.MAX_VALUE) > 0;
+    }
+
+    @Override
+    public Answers<String, Map<TopicPartition, Optional<ShareOffset>>> shareOffsets(
+            Map<String, Set<TopicPartition>> partitions) {
+        Truth truth = truthAfter(SHOWING_LOGS);
+        return ask(
+                partitions.keySet(),
+                Errors.GROUP_AUTHORIZATION_FAILED,
+                group -> truth.commits()
+                        .map(all -> select(all, partitions.getOrDefault(group, Set.of())).entrySet().stream()
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey,
+                                        each -> each.getValue()
+                                                .flatMap(done -> Optional.ofNullable(
+                                                                truth.logs().get(each.getKey()))
+                                                        .map(log -> new ShareOffset(
+                                                                done.offset(), log.end() - done.offset())))))));
     }
 
     private static Map<TopicPartition, Optional<OffsetAndMetadata>> select(
@@ -231,7 +255,8 @@ final class RecordedBrokers implements BrokerQueries {
     @Override
     public Optional<Set<String>> emptyGroups() {
         String group = tape.recording().name();
-        boolean isEmpty = !haveMembers(Set.of(group)).getOrDefault(group, true)
+        boolean isEmpty = !isShareGroup()
+                && !haveMembers(Set.of(group)).getOrDefault(group, true)
                 && tape.lastResponse(CHANGING_MEMBERS, time.getAsLong()) > 0;
         return Optional.of(isEmpty ? Set.of(group) : Set.<String>of())
                 .filter(any -> whyUnavailable().isEmpty());
@@ -256,6 +281,8 @@ final class RecordedBrokers implements BrokerQueries {
             return !classic.groups().get(0).members().isEmpty();
         } else if (description instanceof ConsumerGroupDescribeResponseData consumers) {
             return !consumers.groups().get(0).members().isEmpty();
+        } else if (description instanceof ShareGroupDescribeResponseData sharing) {
+            return !sharing.groups().get(0).members().isEmpty();
         }
         return !((StreamsGroupDescribeResponseData) description)
                 .groups()

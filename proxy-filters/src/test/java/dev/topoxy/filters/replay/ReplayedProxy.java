@@ -24,7 +24,11 @@ final class ReplayedProxy {
 
     /** The requests that tell a proxy of a group. */
     static final Set<ApiKeys> GROUP_APIS = Set.of(
-            ApiKeys.HEARTBEAT, ApiKeys.CONSUMER_GROUP_HEARTBEAT, ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.SYNC_GROUP);
+            ApiKeys.HEARTBEAT,
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            ApiKeys.SYNC_GROUP);
 
     /** Errors that every healthy client gets, and that are no evidence of anything. */
     private static final Set<Errors> ROUTINE = Set.of(

@@ -1,8 +1,11 @@
 package dev.topoxy.filters.replay;
 
 import static dev.topoxy.filters.replay.Violation.Type.ENDED_BY_RESTART;
+import static dev.topoxy.filters.replay.Violation.Type.FALSE_ALARM;
+import static dev.topoxy.filters.replay.Violation.Type.NAMED_TWICE;
 import static dev.topoxy.filters.replay.Violation.Type.NOT_EXPORTED_ONCE;
 import static dev.topoxy.filters.replay.Violation.Type.NOT_NAMED;
+import static dev.topoxy.filters.replay.Violation.Type.NO_ANSWER;
 import static dev.topoxy.filters.replay.Violation.Type.WRONG_CAUSE;
 import static dev.topoxy.filters.replay.Violation.Type.WRONG_FIGURE;
 import static dev.topoxy.filters.replay.Violation.Type.WRONG_WORDS;
@@ -54,22 +57,30 @@ class SeededReplaysTest {
             entry("batch-job", Set.of(WRONG_FIGURE)));
 
     /** The same for single plans among the first thousand, by recording and seed. */
-    private static final Map<String, Set<Violation.Type>> RARE_GAPS = Map.of(
-            // A paused proxy misses an event, and a crashed one has lost the only error.
-            "replaced-thread 74", Set.of(NOT_NAMED),
-            "old-client-missing-input 981", Set.of(NOT_NAMED),
-            // Without the right to query, a partition of a stopped group is exported twice.
-            "long-transaction-timeout 556", Set.of(NOT_EXPORTED_ONCE),
-            "old-password 880", Set.of(NOT_EXPORTED_ONCE),
-            // Without the right to query, a restarted proxy takes a slow application for healthy at first.
-            "slow-processor 713", Set.of(ENDED_BY_RESTART),
-            "slow-processor 817", Set.of(ENDED_BY_RESTART));
+    private static final Map<String, Set<Violation.Type>> RARE_GAPS = Map.ofEntries(
+            // Without the right to query, a partition is exported twice or not at all after a restart of a proxy.
+            entry("job-returns 774", Set.of(NOT_EXPORTED_ONCE)),
+            entry("markers-after-stop 416", Set.of(NOT_EXPORTED_ONCE)),
+            entry("processor-throws 570", Set.of(NOT_EXPORTED_ONCE, WRONG_WORDS)),
+            entry("restore-3.9 957", Set.of(NOT_EXPORTED_ONCE)),
+            // A restarted proxy says less or says it late.
+            entry("blocked-processor 374", Set.of(WRONG_WORDS)),
+            entry("long-transaction-timeout 167", Set.of(ENDED_BY_RESTART, NO_ANSWER)),
+            entry("rdkafka-hangs 949", Set.of(NO_ANSWER, WRONG_CAUSE, NOT_NAMED)),
+            entry("seeks-back 716", Set.of(NOT_NAMED)),
+            // After a restart of a gateway, the viewer reports a loop that goes on as a new one.
+            entry("poison-with-sidecar 320", Set.of(NAMED_TWICE, WRONG_WORDS)),
+            // These two say something wrong. After a restart of its sidecar, the viewer calls a restore stuck for 16 s.
+            entry("restore-2.8 708", Set.of(FALSE_ALARM)),
+            // The end of a changelog that a gateway has held back for 52 s is taken for a loss.
+            entry("oversized-result 436", Set.of(WRONG_CAUSE)));
 
     /**
      * Only its open connection shows that a client without a member still hangs. After a restart or a pause of a proxy, it
      * may be reported as stopped, with a hint that it may hang.
      */
-    private static final Set<String> NEED_A_CONNECTION = Set.of("hang-falls-silent", "hang-leaves-a", "hang-leaves-b");
+    private static final Set<String> NEED_A_CONNECTION =
+            Set.of("hang-falls-silent", "hang-leaves-a", "hang-leaves-b", "rdkafka-hangs");
 
     /** What a proxy with the {@code memory} store cannot name after its restart. Its status is unknown then. */
     private static final Set<String> NEED_A_STORE = Set.of(
@@ -108,15 +119,23 @@ class SeededReplaysTest {
     }
 
     static void check(String recording, Replay replay) {
-        if (NEED_A_CONNECTION.contains(recording)
-                && !replay.plan().disturbances().isEmpty()) {
-            replay.assertRightExceptFor(
-                    Set.of(WRONG_CAUSE, NOT_NAMED, WRONG_WORDS, ENDED_BY_RESTART, NOT_EXPORTED_ONCE));
-            return;
-        }
-        boolean lacksStore = NEED_A_STORE.contains(recording) && replay.plan().store() == Plan.Store.MEMORY;
-        Set<Violation.Type> usual = lacksStore ? Set.of(NOT_NAMED) : KNOWN_GAPS.getOrDefault(recording, Set.of());
         replay.assertRightExceptFor(
-                RARE_GAPS.getOrDefault(recording + " " + replay.plan().seed(), usual));
+                RARE_GAPS.getOrDefault(recording + " " + replay.plan().seed(), usualGaps(recording, replay.plan())));
+    }
+
+    private static Set<Violation.Type> usualGaps(String recording, Plan plan) {
+        boolean mayQuery = plan.rights() == Plan.Rights.ALL;
+        if (NEED_A_CONNECTION.contains(recording) && !plan.disturbances().isEmpty()) {
+            return Set.of(WRONG_CAUSE, NOT_NAMED, WRONG_WORDS, ENDED_BY_RESTART, NOT_EXPORTED_ONCE);
+        } else if (NEED_A_CONNECTION.contains(recording) && !mayQuery) {
+            // Nothing confirms the offset of a group without members.
+            return Set.of(WRONG_WORDS);
+        } else if (recording.startsWith("share-") && !mayQuery) {
+            // Only queries show the progress of a share group. Without them, every proxy exports its lag as unknown.
+            return Set.of(NOT_EXPORTED_ONCE);
+        } else if (NEED_A_STORE.contains(recording) && plan.store() == Plan.Store.MEMORY) {
+            return Set.of(NOT_NAMED);
+        }
+        return KNOWN_GAPS.getOrDefault(recording, Set.of());
     }
 }
