@@ -27,8 +27,10 @@ FROM ${DISTRIBUTION} AS distribution
 FROM ${JAVA_BASE} AS build
 # java.sql and java.xml are for plugins. --ignore-modified-runtime allows base images with additional CA certificates.
 RUN --mount=type=bind,source=docker/options,target=/options \
+    --mount=type=bind,source=proxy-app/src/main/dist/lib/options,target=/defaults \
     jlink --output /opt/java --strip-java-debug-attributes --no-header-files --no-man-pages \
-        --ignore-modified-runtime --add-modules "$(cat /options/modules)" --add-options "$(cat /options/jvm)"
+        --ignore-modified-runtime --add-modules "$(cat /options/modules)" \
+        --add-options "$(grep -h '^-' /defaults/default /options/jvm | paste -sd' ' -)"
 RUN --mount=type=bind,from=distribution,source=/distribution,target=/distribution \
     mkdir /opt/topoxy && tar -xzf /distribution/topoxy-*.tar.gz -C /opt/topoxy --strip-components=1 --no-same-owner
 WORKDIR /opt/topoxy

@@ -36,8 +36,7 @@ runAsGroup: 65532
 - -XX:MaxDirectMemorySize={{ .Values.jvm.directMemory | default "256m" }}
 {{- end }}
 {{- if eq .Values.mode "sidecar" }}
-{{- /* Like the profile for sidecars in bin/topoxy. */}}
-- -XX:TieredStopAtLevel=1
+{{- /* As in lib/options/sidecar, which older images lack. */}}
 - -XX:NewSize=2m
 - -XX:+UnlockDiagnosticVMOptions
 - -XX:ArchiveRelocationMode=0

@@ -40,6 +40,10 @@
             <fileMode>0755</fileMode>
         </fileSet>
         <fileSet>
+            <directory>src/main/dist/lib/options</directory>
+            <outputDirectory>lib/options</outputDirectory>
+        </fileSet>
+        <fileSet>
             <directory>src/main/dist/config</directory>
             <outputDirectory>config</outputDirectory>
         </fileSet>

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code bin/topoxy} with a fake {@code java} that only prints its arguments. */
 class LauncherTest {
+
+    private static final Path OPTIONS = Path.of("src", "main", "dist", "lib", "options");
     private Path home = Path.of("");
 
     @TempDir
@@ -29,6 +32,10 @@ class LauncherTest {
         home = Files.createDirectories(directory.resolve("a home/topoxy")).toRealPath();
         Files.createDirectories(home.resolve("bin"));
         executable(home.resolve("bin/topoxy"), Files.readString(Path.of("src", "main", "dist", "bin", "topoxy")));
+        Path options = Files.createDirectories(home.resolve("lib/options"));
+        for (String file : List.of("default", "sidecar")) {
+            Files.copy(OPTIONS.resolve(file), options.resolve(file));
+        }
     }
 
     @Test
@@ -95,17 +102,27 @@ class LauncherTest {
     void the_profile_of_a_sidecar_uses_less_memory() throws Exception {
         Path program = home.resolve("bin/topoxy");
         Map<String, String> java = Map.of("JAVA_HOME", java("17"));
-        String fast = "-XX:TieredStopAtLevel=1";
-        assertThat(run(program, java, "run", "--config", "a b").text()).doesNotContain(fast);
+        String small = "-XX:NewSize=2m";
+        assertThat(run(program, java, "run", "--config", "a b").text()).doesNotContain(small);
         assertThat(run(program, java, "--profile", "gateway").text())
                 .isEqualTo(run(program, java).text());
         for (String[] arguments : List.of(
                 new String[] {"run", "--profile", "sidecar", "--config", "a b"},
                 new String[] {"run", "--config", "a b", "--profile=sidecar"})) {
             assertThat(run(program, java, arguments).text().lines())
-                    .contains(fast, "-XX:ArchiveRelocationMode=0")
+                    .contains("-XX:FreqInlineSize=50", small, "-XX:ArchiveRelocationMode=0")
                     .endsWith("dev.topoxy.app.Topoxy", "run", "--config", "a b");
         }
+    }
+
+    @Test
+    void the_chart_gives_a_sidecar_the_options_of_its_profile() throws IOException {
+        String asYaml = options(OPTIONS.resolve("sidecar"))
+                .map(option -> "- " + option + "\n")
+                .collect(Collectors.joining());
+        assertThat(Path.of("..", "helm", "topoxy", "templates", "_container.tpl"))
+                .content()
+                .contains("*/}}\n" + asYaml + "{{- end");
     }
 
     @ParameterizedTest
@@ -187,7 +204,9 @@ class LauncherTest {
     void the_container_image_uses_the_same_jvm_options_as_the_launcher() throws Exception {
         Result result = run(home.resolve("bin/topoxy"), Map.of("JAVA_HOME", java("25.0.3")));
         assertThat(result.text().lines().takeWhile(option -> !option.startsWith("-Dtopoxy.home=")))
-                .containsExactly(imageOptions());
+                .containsExactlyElementsOf(Stream.of(imageOptions())
+                        .filter(option -> offersHugePagesOnRequest() || !option.equals("-XX:+UseTransparentHugePages"))
+                        .toList());
     }
 
     @Test
@@ -217,9 +236,23 @@ class LauncherTest {
     }
 
     private static String[] imageOptions() throws IOException {
-        return Files.readString(Path.of("..", "docker", "options", "jvm"))
-                .strip()
-                .split(" ", -1);
+        return Stream.concat(options(OPTIONS.resolve("default")), options(Path.of("..", "docker", "options", "jvm")))
+                .toArray(String[]::new);
+    }
+
+    private static Stream<String> options(Path file) throws IOException {
+        return Files.readAllLines(file).stream()
+                .filter(line -> line.startsWith("-"))
+                .flatMap(line -> Stream.of(line.split(" ", -1)));
+    }
+
+    private static boolean offersHugePagesOnRequest() {
+        try {
+            return Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+                    .contains("[madvise]");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private String java(String version) throws IOException {

@@ -43,7 +43,7 @@ public final class RunOptions {
             // The start script has removed it.
             throw CommandException.usage(
                     "--profile selects JVM options, but the JVM is already running. In a container, set"
-                            + " JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 for a sidecar");
+                            + " JDK_JAVA_OPTIONS=@lib/options/sidecar for a sidecar");
         }
         return new RunOptions(parsed);
     }
