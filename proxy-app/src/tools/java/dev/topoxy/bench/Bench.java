@@ -155,12 +155,18 @@ final class Bench {
             try (StreamsMeasurement streams = new StreamsMeasurement(testbed)) {
                 print("streams: starting and warming up ...");
                 streams.prepare(started, exactlyOnce);
-                for (StreamsWorkload workload : selected) {
-                    // The warm-up has no backlog, so that workload gets a round that is not counted.
-                    for (int round = workload.rate().isPresent() ? 1 : 0; round <= options.rounds(); round++) {
-                        measureRound(workload.name(), started, round, route -> streams.run(workload, route));
-                    }
-                }
+                selected.forEach(workload -> measureStreams(streams, workload, started));
+            }
+        });
+    }
+
+    private void measureStreams(StreamsMeasurement streams, StreamsWorkload workload, List<BenchRoute> started) {
+        // The warm-up is light, so the other workloads get a round that is not counted.
+        IntStream.rangeClosed(workload.isLight() ? 1 : 0, options.rounds()).forEach(round -> {
+            if (workload.isLight()) {
+                streams.runTogether(workload).forEach((route, results) -> add(workload.name(), route, round, results));
+            } else {
+                measureRound(workload.name(), started, round, route -> streams.run(workload, route));
             }
         });
     }
@@ -170,10 +176,13 @@ final class Bench {
             String workload, List<BenchRoute> started, int round, Function<BenchRoute, Map<BenchMetric, Double>> run) {
         for (int i = 0; i < started.size(); i++) {
             BenchRoute route = started.get(Math.floorMod(round - 1 + i, started.size()));
-            Map<BenchMetric, Double> results = run.apply(route);
-            results.forEach((metric, value) -> samples.add(new Sample(workload, route.name(), round, metric, value)));
-            print(workload + ", round " + round + ", " + route.name() + ": " + results);
+            add(workload, route.name(), round, run.apply(route));
         }
+    }
+
+    private void add(String workload, String route, int round, Map<BenchMetric, Double> results) {
+        results.forEach((metric, value) -> samples.add(new Sample(workload, route, round, metric, value)));
+        print(workload + ", round " + round + ", " + route + ": " + results);
     }
 
     private void measureStart(Testbed testbed) throws IOException {

@@ -128,7 +128,7 @@ final class MeasuredApplication implements AutoCloseable {
         long first = next;
         long interval = NANOS_PER_SECOND / rate;
         CompletableFuture<long[]> arrivals = CompletableFuture.supplyAsync(() -> read(first, count), NEW_THREAD);
-        Meter meter = Meter.start(route);
+        StreamsMeter meter = new StreamsMeter(route, id, streams);
         long start = System.nanoTime();
         for (int i = 0; i < count; i++) {
             long due = start + i * interval;
@@ -138,7 +138,7 @@ final class MeasuredApplication implements AutoCloseable {
             }
             write();
         }
-        Map<BenchMetric, Double> figures = meter.perTime();
+        Map<BenchMetric, Double> figures = meter.figures();
         long[] arrived = arrivals.join();
         long[] latencies = IntStream.range(0, count)
                 .mapToLong(i -> arrived[i] - (start + i * interval))
@@ -157,10 +157,10 @@ final class MeasuredApplication implements AutoCloseable {
             write();
         }
         writer.flush();
-        Meter meter = Meter.start(route);
+        StreamsMeter meter = new StreamsMeter(route, id, streams);
         streams.resume();
         long[] arrived = read(first, count);
-        Map<BenchMetric, Double> figures = meter.perTime();
+        Map<BenchMetric, Double> figures = meter.figures();
         LongSummaryStatistics times = Arrays.stream(arrived).summaryStatistics();
         figures.put(
                 BenchMetric.RECORDS_PER_SECOND, (double) count * NANOS_PER_SECOND / (times.getMax() - times.getMin()));

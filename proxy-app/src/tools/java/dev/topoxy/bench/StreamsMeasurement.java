@@ -4,17 +4,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Has one application for each route, all with the same processing guarantee. They keep running between the runs, so
- * that no run pays for a start or a rebalance. An application is idle while another route is measured.
+ * that no run pays for a start or a rebalance.
  */
 final class StreamsMeasurement implements AutoCloseable {
 
-    /** The warm-up lasts as long as this many runs. Streams sends few requests, so a JIT compiler needs long. */
-    private static final long WARM_UP_RUNS = 12;
+    /** The warm-up lasts as long as this many runs. Streams sends few requests, so a JIT compiler needs minutes. */
+    private static final int WARM_UP_RUNS = 12;
 
     private final Testbed testbed;
     private final Map<String, MeasuredApplication> applications = new LinkedHashMap<>();
@@ -27,24 +27,25 @@ final class StreamsMeasurement implements AutoCloseable {
     void prepare(List<BenchRoute> routes, boolean exactlyOnce) {
         routes.forEach(route -> applications.put(route.name(), new MeasuredApplication(testbed, route, exactlyOnce)));
         applications.values().forEach(MeasuredApplication::awaitRunning);
-        long end = System.nanoTime()
-                + TimeUnit.SECONDS.toNanos(WARM_UP_RUNS * testbed.options().seconds());
-        CompletableFuture.allOf(applications.values().stream()
-                        .map(application -> CompletableFuture.runAsync(
-                                () -> warmUp(application, end), MeasuredApplication.NEW_THREAD))
-                        .toArray(CompletableFuture[]::new))
-                .join();
+        StreamsWorkload warmUp = new StreamsWorkload("warm-up", exactlyOnce, OptionalInt.of(StreamsWorkload.LOW_RATE));
+        for (int run = 0; run < WARM_UP_RUNS; run++) {
+            runTogether(warmUp);
+        }
     }
 
-    /** Also uses the low rate, because all routes at the high rate can saturate the machine, which makes requests rare. */
-    private static void warmUp(MeasuredApplication application, long end) {
-        do {
-            application.process(StreamsWorkload.HIGH_RATE, 1);
-            application.process(StreamsWorkload.LOW_RATE, 1);
-        } while (System.nanoTime() - end < 0);
+    /** Runs a workload once through all routes at the same time, so that they share the noise. Returns the results by route. */
+    Map<String, Map<BenchMetric, Double>> runTogether(StreamsWorkload workload) {
+        Map<String, CompletableFuture<Map<BenchMetric, Double>>> runs = new LinkedHashMap<>();
+        applications.forEach((route, application) -> runs.put(
+                route,
+                CompletableFuture.supplyAsync(
+                        () -> workload.run(application, testbed.options().seconds()), MeasuredApplication.NEW_THREAD)));
+        Map<String, Map<BenchMetric, Double>> results = new LinkedHashMap<>();
+        runs.forEach((route, run) -> results.put(route, run.join()));
+        return results;
     }
 
-    /** Runs a workload once through one of the prepared routes. */
+    /** Runs a workload once through one of the prepared routes, while the other applications are idle. */
     Map<BenchMetric, Double> run(StreamsWorkload workload, BenchRoute route) {
         return workload.run(
                 Objects.requireNonNull(applications.get(route.name())),

@@ -16,6 +16,11 @@ record StreamsWorkload(String name, boolean exactlyOnce, OptionalInt rate) {
     /** Records of a backlog for each of {@link Options#seconds}. */
     private static final int BACKLOG = 50_000;
 
+    /** Returns whether two cores can run it for all routes at once. */
+    boolean isLight() {
+        return rate.equals(OptionalInt.of(LOW_RATE));
+    }
+
     /** Runs the workload once and returns the results. */
     Map<BenchMetric, Double> run(MeasuredApplication application, int seconds) {
         return rate.isPresent() ? application.process(rate.getAsInt(), seconds) : application.drain(BACKLOG * seconds);

@@ -22,10 +22,12 @@ final class TlsRoutes {
     private static final String DIRECT_LISTENER = "TLS";
     private static final String HAPROXY_LISTENER = "HAPROXYTLS";
     private static final String REENCRYPTED_LISTENER = "REENCRYPTED";
+    private static final String NETTY_LISTENER = "NETTY";
     private static final String KEY = "bench";
 
     private final int haproxyPort = FreePorts.one();
     private final int reencryptingPort = FreePorts.one();
+    private final int nettyPort = FreePorts.one();
     private final Path directory;
     private final SelfSigned key;
 
@@ -38,13 +40,14 @@ final class TlsRoutes {
     ClusterSpec addTo(ClusterSpec spec) {
         ClusterSpec extended = spec.withListener(DIRECT_LISTENER)
                 .withAdvertisedListener(HAPROXY_LISTENER, "127.0.0.1:" + haproxyPort)
-                .withAdvertisedListener(REENCRYPTED_LISTENER, "127.0.0.1:" + reencryptingPort);
+                .withAdvertisedListener(REENCRYPTED_LISTENER, "127.0.0.1:" + reencryptingPort)
+                .withAdvertisedListener(NETTY_LISTENER, "127.0.0.1:" + nettyPort);
         Map<String, String> protocols = new LinkedHashMap<>();
         for (String plain : List.of(KafkaBroker.CONTROLLER, KafkaBroker.INTERNAL, KafkaBroker.CLIENT)) {
             protocols.put(plain, "PLAINTEXT");
         }
         extended.advertisedListeners().keySet().forEach(name -> protocols.put(name, "PLAINTEXT"));
-        for (String listener : List.of(DIRECT_LISTENER, REENCRYPTED_LISTENER)) {
+        for (String listener : List.of(DIRECT_LISTENER, REENCRYPTED_LISTENER, NETTY_LISTENER)) {
             protocols.put(listener, "SSL");
             String prefix = "listener.name." + listener.toLowerCase(Locale.ROOT) + ".ssl.keystore.";
             extended = extended.withProperty(prefix + "location", key.keystore().toString())
@@ -73,7 +76,7 @@ final class TlsRoutes {
             List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy, Optional<Path> baseline) {
         String address = broker.address(DIRECT_LISTENER);
         if (baseline.isPresent()) {
-            routes.add(secured(withAllFeatures(TopoxyRoute.DEFAULT_PROFILE, address)));
+            routes.add(secured(withAllFeatures(TopoxyRoute.DEFAULT_PROFILE, address, true)));
             routes.add(secured(baseline(baseline.get(), address)));
             return;
         }
@@ -85,20 +88,23 @@ final class TlsRoutes {
                 Optional.of(key.pem()),
                 true,
                 directory))));
-        TopoxyRoute.PROFILES.forEach(profile -> routes.add(secured(withAllFeatures(profile, address))));
+        routes.add(secured(NettyRelay.start(nettyPort, broker.address(NETTY_LISTENER), key.pem(), directory)));
+        TopoxyRoute.PROFILES.forEach(profile -> routes.add(secured(withAllFeatures(profile, address, true))));
+        routes.add(withAllFeatures(TopoxyRoute.SIDECAR, address, false));
     }
 
-    private BenchRoute withAllFeatures(String profile, String broker) {
-        String name = "topoxy-streams-" + profile;
+    private BenchRoute withAllFeatures(String profile, String broker, boolean clientTls) {
+        String variant = profile + (clientTls ? "" : " without client TLS");
+        String name = "topoxy-streams-" + variant.replace(' ', '-');
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path config = allFeatures(name, profile, listen, broker);
+        Path config = allFeatures(name, profile, listen, broker, clientTls);
         List<String> args = List.of("--profile", profile, "--config", config.toString());
-        return new TopoxyRoute(profile, ProxyProcess.start(args, Map.of(), listen, directory.resolve(name + ".log")));
+        return new TopoxyRoute(variant, ProxyProcess.start(args, Map.of(), listen, directory.resolve(name + ".log")));
     }
 
     private BenchRoute baseline(Path distribution, String broker) {
         int port = FreePorts.consecutive(CommandProxy.PORTS);
-        Path config = allFeatures("baseline", TopoxyRoute.DEFAULT_PROFILE, "127.0.0.1:" + port, broker);
+        Path config = allFeatures("baseline", TopoxyRoute.DEFAULT_PROFILE, "127.0.0.1:" + port, broker, true);
         String command = "'" + distribution.resolve("bin/topoxy") + "' --config '" + config + "'";
         return CommandProxy.start(
                 CommandProxy.BASELINE, command, port, broker, broker, directory.resolve("baseline.log"));
@@ -108,7 +114,9 @@ final class TlsRoutes {
      * Writes a configuration that turns on what the defaults leave off, except for exports to other servers. Discovery is
      * not meant for sidecars.
      */
-    private Path allFeatures(String name, String profile, String listen, String broker) {
+    private Path allFeatures(String name, String profile, String listen, String broker, boolean clientTls) {
+        String forClients = "tls: {ssl.keystore.location: '%s', ssl.keystore.password: %s}"
+                .formatted(key.keystore(), SelfSigned.PASSWORD);
         return write(name, """
             admin:
               listen: 127.0.0.1:%d
@@ -117,9 +125,7 @@ final class TlsRoutes {
                 listen: %s
                 discover: %s
                 topology.changes: allow-safe
-                tls:
-                  ssl.keystore.location: %s
-                  ssl.keystore.password: %s
+                %s
                 upstream:
                   tls:
                     ssl.truststore.location: %s
@@ -129,8 +135,7 @@ final class TlsRoutes {
                         broker,
                         listen,
                         profile.equals(TopoxyRoute.DEFAULT_PROFILE),
-                        key.keystore(),
-                        SelfSigned.PASSWORD,
+                        clientTls ? forClients : "",
                         key.truststore(),
                         SelfSigned.PASSWORD));
     }

@@ -5,11 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The Topoxy distribution with default settings and the given {@code --profile}. */
-record TopoxyRoute(String profile, ProxyProcess proxy) implements BenchRoute {
+/**
+ * The Topoxy distribution.
+ *
+ * @param variant its {@code --profile}, and what else sets it apart
+ */
+record TopoxyRoute(String variant, ProxyProcess proxy) implements BenchRoute {
 
     static final String DEFAULT_PROFILE = "gateway";
-    static final List<String> PROFILES = List.of(DEFAULT_PROFILE, "sidecar");
+    static final String SIDECAR = "sidecar";
+    static final List<String> PROFILES = List.of(DEFAULT_PROFILE, SIDECAR);
 
     static TopoxyRoute start(String profile, String broker, Path directory) {
         Path log = directory.resolve("topoxy-" + profile + ".log");
@@ -18,7 +23,7 @@ record TopoxyRoute(String profile, ProxyProcess proxy) implements BenchRoute {
 
     @Override
     public String name() {
-        return "Topoxy " + profile;
+        return "Topoxy " + variant;
     }
 
     @Override

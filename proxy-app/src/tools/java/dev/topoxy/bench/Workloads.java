@@ -60,11 +60,11 @@ final class Workloads {
 
     /** In the order of their runs. The backlog is last, so that it does not affect the memory of the others. */
     private static final List<StreamsWorkload> STREAMS_WORKLOADS = List.of(
-            new StreamsWorkload("streams-20k", false, OptionalInt.of(StreamsWorkload.HIGH_RATE)),
             new StreamsWorkload("streams-1k", false, OptionalInt.of(StreamsWorkload.LOW_RATE)),
+            new StreamsWorkload("streams-20k", false, OptionalInt.of(StreamsWorkload.HIGH_RATE)),
             new StreamsWorkload("streams-throughput", false, OptionalInt.empty()),
-            new StreamsWorkload("streams-20k-eos", true, OptionalInt.of(StreamsWorkload.HIGH_RATE)),
-            new StreamsWorkload("streams-1k-eos", true, OptionalInt.of(StreamsWorkload.LOW_RATE)));
+            new StreamsWorkload("streams-1k-eos", true, OptionalInt.of(StreamsWorkload.LOW_RATE)),
+            new StreamsWorkload("streams-20k-eos", true, OptionalInt.of(StreamsWorkload.HIGH_RATE)));
 
     private Workloads() {}
 
