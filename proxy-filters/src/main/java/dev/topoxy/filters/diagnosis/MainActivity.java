@@ -35,16 +35,14 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
                 application, thread -> member.isEmpty() || thread.member().equals(member), from, now);
     }
 
-    /**
-     * Returns what the busiest thread of an instance did until it ran into a timeout. After an earlier timeout it has
-     * fetched the same records again, which is an effect and not the cause.
-     */
+    /** Returns what the busiest thread of an instance did until it ran into a timeout. */
     static MainActivity beforeTimeout(Application application, String instance, Instant time, Duration timeout) {
-        MainActivity main =
-                ofBusiest(application, thread -> thread.instance().equals(instance), time.minus(timeout), time);
-        return main.activity == Activity.REFETCHING
-                ? new MainActivity(main.thread, Activity.PROCESSING, main.broker)
-                : main;
+        return ofBusiest(application, thread -> thread.instance().equals(instance), time.minus(timeout), time);
+    }
+
+    /** Returns this for a thread that has not polled. It cannot have retried, and has only got its records again. */
+    MainActivity withoutPolls() {
+        return activity == Activity.REFETCHING ? new MainActivity(thread, Activity.PROCESSING, broker) : this;
     }
 
     private static MainActivity ofBusiest(

@@ -76,7 +76,8 @@ final class RepetitionDiagnosis {
                 .flatMap(member -> member.rebalanceTimeout().stream())
                 .findFirst()
                 .orElse(Patience.SAME_ROUND.duration());
-        return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval);
+        return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval)
+                .withoutPolls();
     }
 
     private Optional<Problem> lostMembership() {
