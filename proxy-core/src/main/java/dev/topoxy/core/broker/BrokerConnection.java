@@ -1,6 +1,7 @@
 package dev.topoxy.core.broker;
 
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.wire.ChunkJoiner;
 import dev.topoxy.core.wire.FrameAggregator;
 import dev.topoxy.core.wire.FrameDecoder;
 import dev.topoxy.core.wire.FrameSink;
@@ -211,7 +212,7 @@ public final class BrokerConnection implements FrameSink {
                     + ", but " + next.correlationId() + " was expected");
         }
         acceptedClient = acceptedClient || !LOGIN_APIS.contains(next.apiKey());
-        return next.startResponse(frameBytes);
+        return ChunkJoiner.before(next.startResponse(frameBytes), bytes, index, frameBytes);
     }
 
     /** Returns the number of bytes received since the last call. */

@@ -9,6 +9,7 @@ import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.handshake.ProtocolDetector;
+import dev.topoxy.core.wire.ChunkJoiner;
 import dev.topoxy.core.wire.FrameRouter;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.core.wire.MalformedFrameException;
@@ -123,8 +124,9 @@ final class Relay {
             }
             Filter<?, ?> filter = connection.filterFor(apiKey);
             if (filter == null) {
-                return RelayedRequest.forward(
+                FrameSink forwarded = RelayedRequest.forward(
                         Relay.this, connection.observers(), apiKey, version, correlationId, frameBytes);
+                return ChunkJoiner.before(forwarded, bytes, index, frameBytes);
             }
             yieldIfBusy();
             return FilteredRequest.aggregate(

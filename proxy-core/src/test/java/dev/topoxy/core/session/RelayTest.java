@@ -50,7 +50,7 @@ class RelayTest {
     }
 
     @Test
-    void a_request_is_forwarded_before_it_is_complete() throws Exception {
+    void a_large_request_is_forwarded_before_it_is_complete() throws Exception {
         CompletableFuture<byte[]> beginning = new CompletableFuture<>();
         try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     beginning.complete(c.readBytes(1012));
@@ -61,6 +61,23 @@ class RelayTest {
             byte[] frame = Frames.opaqueRequest(API, 0, 1, 100_000);
             client.send(Arrays.copyOf(frame, 1012));
             assertThat(beginning.get(20, TimeUnit.SECONDS)).isEqualTo(Arrays.copyOf(frame, 1012));
+        }
+    }
+
+    @Test
+    void a_small_response_that_the_broker_never_ends_is_dropped_with_its_connection() throws Exception {
+        try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
+                    c.read();
+                    c.read();
+                    c.send(Frames.opaqueResponse(1, 10), Arrays.copyOf(Frames.opaqueResponse(2, 1000), 500));
+                });
+                TestProxy proxy = TestProxy.of(broker);
+                Wire client = proxy.connect()) {
+            client.send(Frames.opaqueRequest(API, 0, 1, 1), Frames.opaqueRequest(API, 0, 2, 1));
+            assertThat(client.read()).isEqualTo(Frames.opaqueResponse(1, 10));
+            assertThat(client.ended()).isTrue();
+            client.close();
+            assertNothingLeft(proxy, broker);
         }
     }
 
@@ -207,8 +224,8 @@ class RelayTest {
     }
 
     @Test
-    void the_client_receives_an_incomplete_response_before_the_close_of_the_broker() throws Exception {
-        byte[] part = Arrays.copyOf(Frames.opaqueResponse(1, 1000), 500);
+    void the_client_receives_the_start_of_a_large_response_before_the_close_of_the_broker() throws Exception {
+        byte[] part = Arrays.copyOf(Frames.opaqueResponse(1, 100_000), 500);
         try (ScriptedBroker broker = ScriptedBroker.withScript(c -> {
                     c.read();
                     c.send(part);
