@@ -184,8 +184,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private void configureDescriptions(ModelSettings previous) {
         Optional<DescriptionStore> store = settings.descriptions();
         deployments.configure(store.map(DescriptionStore::changes).orElse(TopologyChangeSettings.OFF));
-        if (!store.map(DescriptionStore::settings)
-                .equals(previous.descriptions().map(DescriptionStore::settings))) {
+        if (!previous.descriptions().map(DescriptionStore::settings).equals(store.map(DescriptionStore::settings))) {
             descriptions = store.map(each -> new TopologyDescriptionFilters(
                     each.service(),
                     each.settings(),
