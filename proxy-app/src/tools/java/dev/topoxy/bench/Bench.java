@@ -153,7 +153,7 @@ final class Bench {
         }
         routes.withTlsOnBothSides(testbed.cluster().broker(), started -> {
             try (StreamsMeasurement streams = new StreamsMeasurement(testbed)) {
-                print("streams: starting and warming up ...");
+                print("streams: starting ...");
                 streams.prepare(started, exactlyOnce);
                 selected.forEach(workload -> measureStreams(streams, workload, started));
             }
@@ -161,9 +161,12 @@ final class Bench {
     }
 
     private void measureStreams(StreamsMeasurement streams, StreamsWorkload workload, List<BenchRoute> started) {
-        // The warm-up is light, so the other workloads get a round that is not counted.
-        IntStream.rangeClosed(workload.isLight() ? 1 : 0, options.rounds()).forEach(round -> {
-            if (workload.isLight()) {
+        print(workload.name() + ": warming up ...");
+        streams.warmUp(workload);
+        boolean together = workload.runsTogether(started.size());
+        // Otherwise the warm-up was lighter, so a round follows that is not counted.
+        IntStream.rangeClosed(together ? 1 : 0, options.rounds()).forEach(round -> {
+            if (together) {
                 streams.runTogether(workload).forEach((route, results) -> add(workload.name(), route, round, results));
             } else {
                 measureRound(workload.name(), started, round, route -> streams.run(workload, route));

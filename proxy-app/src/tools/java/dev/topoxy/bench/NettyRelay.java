@@ -17,6 +17,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ResourceLeakDetector;
 import java.io.File;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ final class NettyRelay {
     }
 
     public static void main(String[] args) throws Exception {
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
         File pem = new File(args[2]);
         SslContext forClients = SslContextBuilder.forServer(pem, pem)
                 .sslProvider(SslProvider.OPENSSL)

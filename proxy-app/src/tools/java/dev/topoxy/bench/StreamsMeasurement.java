@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class StreamsMeasurement implements AutoCloseable {
 
-    /** The warm-up lasts as long as this many runs. Streams sends few requests, so a JIT compiler needs minutes. */
+    /** The warm-up lasts at least this many runs. Streams sends few requests, so a JIT compiler needs minutes. */
     private static final int WARM_UP_RUNS = 12;
 
     private final Testbed testbed;
@@ -23,13 +23,19 @@ final class StreamsMeasurement implements AutoCloseable {
         this.testbed = testbed;
     }
 
-    /** Starts the applications, and warms up all routes at once. */
+    /** Starts the applications. */
     void prepare(List<BenchRoute> routes, boolean exactlyOnce) {
         routes.forEach(route -> applications.put(route.name(), new MeasuredApplication(testbed, route, exactlyOnce)));
         applications.values().forEach(MeasuredApplication::awaitRunning);
-        StreamsWorkload warmUp = new StreamsWorkload("warm-up", exactlyOnce, OptionalInt.of(StreamsWorkload.LOW_RATE));
-        for (int run = 0; run < WARM_UP_RUNS; run++) {
-            runTogether(warmUp);
+    }
+
+    /** Warms up all routes at once: with the workload if the machine can do that, and otherwise with a lighter one. */
+    void warmUp(StreamsWorkload workload) {
+        StreamsWorkload load = workload.runsTogether(applications.size())
+                ? workload
+                : new StreamsWorkload("warm-up", workload.exactlyOnce(), OptionalInt.of(StreamsWorkload.LOW_RATE));
+        for (int run = 0; run < Math.max(WARM_UP_RUNS, testbed.options().warmUpRuns()); run++) {
+            runTogether(load);
         }
     }
 

@@ -16,9 +16,9 @@ record StreamsWorkload(String name, boolean exactlyOnce, OptionalInt rate) {
     /** Records of a backlog for each of {@link Options#seconds}. */
     private static final int BACKLOG = 50_000;
 
-    /** Returns whether two cores can run it for all routes at once. */
-    boolean isLight() {
-        return rate.equals(OptionalInt.of(LOW_RATE));
+    /** Returns whether two cores can run it for this many routes at once. */
+    boolean runsTogether(int routes) {
+        return rate.isPresent() && routes * rate.getAsInt() <= 2 * HIGH_RATE;
     }
 
     /** Runs the workload once and returns the results. */
