@@ -2,6 +2,7 @@ package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
+import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
@@ -29,6 +30,9 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     /** An observer that has failed is replaced by null. */
     private @Nullable FieldObserver[] observers = {};
 
+    /** What each observer has selected. */
+    private FieldSelection[] selections = {};
+
     private int count;
 
     /** Whether the reader of requests has gone on to later ones. The values of this request are then kept below. */
@@ -54,13 +58,20 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     }
 
     /** Adds an observer before the first bytes of the request. */
+    @SuppressWarnings("ReferenceEquality")
     void add(FieldObserver observer) {
         if (count == observers.length) {
             observers = Arrays.copyOf(observers, count + 1);
+            selections = Arrays.copyOf(selections, count + 1);
         }
-        observers[count++] = observer;
-        requestFields |= observer.selection().bits(true);
-        responseFields |= observer.selection().bits(false);
+        // A connection mostly repeats one API, so the observer is often in its place already.
+        if (observers[count] != observer) {
+            observers[count] = observer;
+            selections[count] = observer.selection();
+        }
+        requestFields |= selections[count].bits(true);
+        responseFields |= selections[count].bits(false);
+        count++;
     }
 
     void startRequest() {
@@ -146,7 +157,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         for (int i = 0; i < count; i++) {
             FieldObserver observer = observers[i];
             try {
-                if (observer != null && observer.selection().contains(field)) {
+                if (observer != null && selections[i].contains(field)) {
                     observer.content(field, chunk, from, to, this);
                 }
             } catch (RuntimeException e) {
@@ -161,9 +172,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
             try {
                 if (observer != null && array == null) {
                     tell(observer, step);
-                } else if (observer != null
-                        && array != null
-                        && observer.selection().contains(array)) {
+                } else if (observer != null && array != null && selections[i].contains(array)) {
                     tell(observer, step, array);
                 }
             } catch (RuntimeException e) {

@@ -37,6 +37,9 @@ public final class Observers {
     /** The API key of each observer, so that other requests pass without a call to it. */
     private short[] apiKeys = {};
 
+    /** Null where an observer is of another kind. Asking an object for its interface is slow. */
+    private @Nullable FieldObserver[] fieldObservers = {};
+
     private final FieldReader requests = new FieldReader(true);
     private final FieldReader responses = new FieldReader(false);
     private final ArrayDeque<Tap> idleTaps = new ArrayDeque<>(FREE_TAPS);
@@ -61,8 +64,10 @@ public final class Observers {
         all.addAll(observers);
         observers = List.copyOf(all);
         apiKeys = new short[observers.size()];
+        fieldObservers = new FieldObserver[apiKeys.length];
         for (int i = 0; i < apiKeys.length; i++) {
             apiKeys[i] = observers.get(i).apiKey().id;
+            fieldObservers[i] = observers.get(i) instanceof FieldObserver fields ? fields : null;
         }
     }
 
@@ -71,17 +76,23 @@ public final class Observers {
      * release it, unless the response is complete. Allocates nothing for field observers.
      */
     public @Nullable Tap tap(short apiKey, short version) {
+        ApiKeys api = null;
         Tap tap = null;
         List<Observer> copying = null;
         for (int i = 0; i < apiKeys.length; i++) {
-            Observer observer = apiKeys[i] == apiKey ? observers.get(i) : null;
-            if (observer == null || !watches(observer, version)) {
+            if (apiKeys[i] != apiKey) {
                 continue;
             }
-            tap = tap == null ? open(observer.apiKey(), version) : tap;
+            api = api == null ? ApiKeys.forId(apiKey) : api;
+            FieldObserver fields = fieldObservers[i];
+            Observer observer = fields == null ? observers.get(i) : fields;
+            if (version < api.oldestVersion() || version > api.latestVersion() || !isInterested(observer)) {
+                continue;
+            }
+            tap = tap == null ? open(api, version) : tap;
             if (tap == null) {
                 return null;
-            } else if (observer instanceof FieldObserver fields) {
+            } else if (fields != null) {
                 tap.add(fields);
             } else {
                 copying = copying == null ? new ArrayList<>() : copying;
@@ -92,11 +103,6 @@ public final class Observers {
             tap.add(messageTap(ApiKeys.forId(apiKey), copying));
         }
         return tap;
-    }
-
-    private static boolean watches(Observer observer, short version) {
-        ApiKeys api = observer.apiKey();
-        return version >= api.oldestVersion() && version <= api.latestVersion() && isInterested(observer);
     }
 
     private static boolean isInterested(Observer observer) {

@@ -18,6 +18,10 @@ final class FlowControl {
     private final Side side;
     private final RelayListener listener;
     private final Set<PauseReason> reasons = EnumSet.noneOf(PauseReason.class);
+
+    /** Whether there is any reason. Every read asks, and this spares it a look at the set. */
+    private boolean paused;
+
     private int resumeCount;
     private boolean released;
 
@@ -33,7 +37,7 @@ final class FlowControl {
     }
 
     void set(PauseReason reason, boolean present) {
-        if (released) {
+        if (released || !(present || paused)) {
             return;
         }
         boolean changed = present ? reasons.add(reason) : reasons.remove(reason);
@@ -43,7 +47,8 @@ final class FlowControl {
             } else {
                 listener.readingResumed(side, reason);
             }
-            setReading(reasons.isEmpty());
+            paused = !reasons.isEmpty();
+            setReading(!paused);
         }
     }
 
@@ -52,10 +57,11 @@ final class FlowControl {
         released = true;
         reasons.forEach(reason -> listener.readingResumed(side, reason));
         reasons.clear();
+        paused = false;
     }
 
     boolean isOpen() {
-        return reasons.isEmpty();
+        return !paused;
     }
 
     /** Returns whether reading is only paused for the given reason. */

@@ -107,15 +107,19 @@ final class Reloadable<T> {
 
     private void warnBeforeExpiration() {
         Instant now = clock.instant();
-        Optional<Instant> expires = expires().filter(end -> end.isBefore(now.plus(WARN_BEFORE_EXPIRATION)));
-        if (expires.isEmpty() || now.isBefore(nextWarning)) {
+        if (now.isBefore(nextWarning)) {
+            return;
+        }
+        Instant expires = expires().orElse(Instant.MAX);
+        nextWarning = expires.minus(WARN_BEFORE_EXPIRATION);
+        if (now.isBefore(nextWarning)) {
             return;
         }
         nextWarning = now.plus(WARNING_INTERVAL);
         log.warn(
                 "{}: the certificate {} on {}. Replace the files; they are reloaded without a restart.",
                 name,
-                expires.get().isBefore(now) ? "expired" : "expires",
-                expires.get());
+                expires.isBefore(now) ? "expired" : "expires",
+                expires);
     }
 }

@@ -13,6 +13,11 @@ public interface ModelClock extends InstantSource {
         }
 
         @Override
+        public long millis() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
         public long nanoTime() {
             return System.nanoTime();
         }
