@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the connections and requests of one cluster. */
 public final class RelayMetrics extends ClusterMeters implements RelayListener {
@@ -21,11 +22,15 @@ public final class RelayMetrics extends ClusterMeters implements RelayListener {
     private final LongAdder connectFailures = counter(Metric.BROKER_CONNECT_FAILURES);
     private final LongAdder decodingDelayed = counter(Metric.DECODE_DELAYED);
     private final LongAdder decodingRejected = counter(Metric.DECODE_REFUSED);
-    private final Function<Side, Reading> reading = byKey(List.of(Side.values()), this::newReading);
+    private final Reading fromClients = newReading(Side.CLIENT);
+    private final Reading fromBrokers = newReading(Side.BROKER);
     private final Function<String, Requests> requests =
             byKey(List.of(), api -> new Requests(counter(Metric.REQUESTS, api), histogram(Metric.REQUEST, api)));
     private final Function<ApiKeys, Calls> filters = byKey(
             List.of(), api -> new Calls(histogram(Metric.FILTER, api.name), counter(Metric.FILTER_FAILURES, api.name)));
+
+    /** Spares each request the lookups by name. A lost update only repeats them. */
+    private final @Nullable Requests[] requestsByApiKey = new Requests[ApiKeys.values().length];
 
     private record Reading(
             LongAdder bytes, Function<PauseReason, LongAdder> paused, Function<PauseReason, LongAdder> pauses) {}
@@ -44,8 +49,24 @@ public final class RelayMetrics extends ClusterMeters implements RelayListener {
                 byKey(reasons, reason -> counter(Metric.READING_PAUSES, side, reason)));
     }
 
-    /** All unknown API keys share their meters, because clients can send any number. */
+    private Reading reading(Side side) {
+        return side == Side.CLIENT ? fromClients : fromBrokers;
+    }
+
     private Requests requests(short apiKey) {
+        if (apiKey < 0 || apiKey >= requestsByApiKey.length) {
+            return lookUp(apiKey);
+        }
+        Requests known = requestsByApiKey[apiKey];
+        if (known == null) {
+            known = lookUp(apiKey);
+            requestsByApiKey[apiKey] = known;
+        }
+        return known;
+    }
+
+    /** All unknown API keys share their meters, because clients can send any number. */
+    private Requests lookUp(short apiKey) {
         return requests.apply(ApiKeys.hasId(apiKey) ? ApiKeys.forId(apiKey).name : "other");
     }
 
@@ -78,18 +99,18 @@ public final class RelayMetrics extends ClusterMeters implements RelayListener {
 
     @Override
     public void readingPaused(Side side, PauseReason reason) {
-        reading.apply(side).pauses.apply(reason).increment();
-        reading.apply(side).paused.apply(reason).increment();
+        reading(side).pauses.apply(reason).increment();
+        reading(side).paused.apply(reason).increment();
     }
 
     @Override
     public void readingResumed(Side side, PauseReason reason) {
-        reading.apply(side).paused.apply(reason).decrement();
+        reading(side).paused.apply(reason).decrement();
     }
 
     @Override
     public void received(Side side, long bytes) {
-        reading.apply(side).bytes.add(bytes);
+        reading(side).bytes.add(bytes);
     }
 
     @Override
