@@ -1,5 +1,5 @@
 /**
- * The Kafka protocol: frames, which are streamed and not buffered, and the messages and fields in them. Depends on no
+ * The Kafka protocol: frames, which are streamed unless they are small, and the messages and fields in them. Depends on no
  * other package of the proxy.
  */
 @NullMarked
