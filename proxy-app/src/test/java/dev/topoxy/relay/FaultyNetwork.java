@@ -22,6 +22,7 @@ import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.session.Session;
 import dev.topoxy.core.tls.TlsReloader;
+import dev.topoxy.core.wire.SpareBuffers;
 import dev.topoxy.testkit.FaultyLink;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaBroker;
@@ -139,8 +140,7 @@ final class FaultyNetwork implements AutoCloseable {
 
     /** Returns the bytes of the proxy's buffers in use. */
     static long bufferBytes() {
-        PooledByteBufAllocator pool = PooledByteBufAllocator.DEFAULT;
-        return pool.pinnedDirectMemory() + pool.pinnedHeapMemory();
+        return SpareBuffers.usedDirectMemory() + PooledByteBufAllocator.DEFAULT.pinnedHeapMemory();
     }
 
     /** Waits until all clients have disconnected and the proxy has released all of their resources. */

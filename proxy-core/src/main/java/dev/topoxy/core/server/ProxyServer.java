@@ -15,9 +15,9 @@ import dev.topoxy.core.session.Session;
 import dev.topoxy.core.session.SessionSettings;
 import dev.topoxy.core.tls.TlsFileException;
 import dev.topoxy.core.tls.TlsReloader;
+import dev.topoxy.core.wire.SpareBuffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.internal.PlatformDependent;
@@ -48,7 +48,7 @@ public final class ProxyServer implements AutoCloseable {
     private final ConnectionMemory connectionMemory;
     private final AggregationBudget aggregationBudget;
     private final DirectMemory directMemory =
-            new DirectMemory(PooledByteBufAllocator.DEFAULT::pinnedDirectMemory, PlatformDependent.maxDirectMemory());
+            new DirectMemory(SpareBuffers::usedDirectMemory, PlatformDependent.maxDirectMemory());
 
     /** The clusters that accept connections. */
     private List<ClusterProxy> clusters = List.of();

@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +28,22 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
 
     private static final PooledByteBufAllocator POOL = PooledByteBufAllocator.DEFAULT;
 
+    private static final List<@Nullable ByteBuf[]> OF_ALL_THREADS = new CopyOnWriteArrayList<>();
+
     private static final FastThreadLocal<@Nullable ByteBuf[]> SPARES = new FastThreadLocal<>() {
         @Override
         protected @Nullable ByteBuf[] initialValue() {
-            return new ByteBuf[FastThreadLocalThread.currentThreadWillCleanupFastThreadLocals() ? PER_THREAD : 0];
+            if (!FastThreadLocalThread.currentThreadWillCleanupFastThreadLocals()) {
+                return new ByteBuf[0];
+            }
+            @Nullable ByteBuf[] spares = new ByteBuf[PER_THREAD];
+            OF_ALL_THREADS.add(spares);
+            return spares;
         }
 
         @Override
         protected void onRemoval(@Nullable ByteBuf[] spares) {
+            OF_ALL_THREADS.remove(spares);
             for (ByteBuf spare : spares) {
                 if (spare != null) {
                     spare.release(OWN_REFERENCES);
@@ -62,6 +72,17 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
             }
         }
         return null;
+    }
+
+    /** Returns the direct memory of all buffers that are in use. A spare buffer only counts while it is lent. */
+    public static long usedDirectMemory() {
+        long used = POOL.pinnedDirectMemory();
+        for (@Nullable ByteBuf[] spares : OF_ALL_THREADS) {
+            for (ByteBuf spare : spares) {
+                used -= spare != null && spare.refCnt() == OWN_REFERENCES ? BYTES : 0;
+            }
+        }
+        return Math.max(0, used);
     }
 
     @Override

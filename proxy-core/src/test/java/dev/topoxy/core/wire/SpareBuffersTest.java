@@ -41,6 +41,19 @@ class SpareBuffersTest {
     }
 
     @Test
+    void a_spare_counts_as_used_only_while_it_is_lent() {
+        NettyThread.run(() -> {
+            long before = SpareBuffers.usedDirectMemory();
+            ByteBuf spare = allocator.ioBuffer(100);
+            assertThat(SpareBuffers.usedDirectMemory()).isEqualTo(before + SpareBuffers.BYTES);
+
+            spare.release();
+
+            assertThat(SpareBuffers.usedDirectMemory()).isEqualTo(before);
+        });
+    }
+
+    @Test
     void falls_back_to_the_pool_while_all_spares_are_in_use() {
         NettyThread.run(() -> {
             List<ByteBuf> held = new ArrayList<>();
