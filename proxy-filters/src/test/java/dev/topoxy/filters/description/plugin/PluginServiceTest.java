@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.StoreFullException;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.LogLines;
-import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.testkit.TestClient;
-import dev.topoxy.filters.testkit.TestServices;
-import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.io.IOException;
@@ -453,32 +449,6 @@ class PluginServiceTest {
     }
 
     @Test
-    void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
-        var member = new PushedBy("m1", 0, VERSION.id());
-        try (var service = TestServices.open(TopologyDescriptionSettings.memory())) {
-            service.setTopology(member, VERSION, DESCRIPTION).join();
-            for (String processor : List.of("a", "b", "b", "p")) {
-                StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
-                service.refreshTopology(member, VERSION, description).join();
-
-                assertThat(service.getTopology(member, VERSION).join()).contains(description);
-                assertThat(service.history()
-                                .orElseThrow()
-                                .summary("g")
-                                .orElseThrow()
-                                .id())
-                        .isEqualTo(DescriptionDigest.deriveId(VERSION.id(), DescriptionDigest.of(description)));
-            }
-            assertThat(service.history()
-                            .orElseThrow()
-                            .summary("g")
-                            .orElseThrow()
-                            .versions())
-                    .isEqualTo(4);
-        }
-    }
-
-    @Test
     void the_ids_of_replaced_descriptions_use_limited_memory() {
         plugin.get = () -> CompletableFuture.completedFuture(DESCRIPTION);
         PluginService service = service(Duration.ofSeconds(30), 1, 1, getClass().getClassLoader());
@@ -490,19 +460,5 @@ class PluginServiceTest {
         }
 
         assertThat(share.used()).isBetween(share.capacity() / 2, share.capacity());
-    }
-
-    @Test
-    void the_memory_store_can_be_created_from_settings() throws Exception {
-        var service = TestServices.open(TopologyDescriptionSettings.memory());
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isTrue();
-        service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
-        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEqualTo(Optional.of(DESCRIPTION));
-        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
-                .isFalse();
-        service.deleteTopology(TestClient.ALICE, "g").join();
-        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
-        service.close();
     }
 }

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.testkit.Descriptions;
+import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.testkit.TestServices;
+import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,12 +27,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoreServiceTest {
 
     private static final TopologyVersion VERSION = new TopologyVersion("g", 0, new Uuid(1, 1));
+    private static final StreamsGroupTopologyDescription DESCRIPTION = Descriptions.withProcessor("p");
 
     private final AtomicLong now = new AtomicLong();
     private final List<PluginOperation> called = new CopyOnWriteArrayList<>();
@@ -187,5 +193,45 @@ class StoreServiceTest {
 
             assertThat(file).doesNotExist();
         }
+    }
+
+    @Test
+    void each_changed_description_replaces_the_previous_one_with_a_derived_id() throws Exception {
+        var member = new PushedBy("m1", 0, VERSION.id());
+        try (var service = TestServices.open(TopologyDescriptionSettings.memory())) {
+            service.setTopology(member, VERSION, DESCRIPTION).join();
+            for (String processor : List.of("a", "b", "b", "p")) {
+                StreamsGroupTopologyDescription description = Descriptions.withProcessor(processor);
+                service.refreshTopology(member, VERSION, description).join();
+
+                assertThat(service.getTopology(member, VERSION).join()).contains(description);
+                assertThat(service.history()
+                                .orElseThrow()
+                                .summary("g")
+                                .orElseThrow()
+                                .id())
+                        .isEqualTo(DescriptionDigest.deriveId(VERSION.id(), DescriptionDigest.of(description)));
+            }
+            assertThat(service.history()
+                            .orElseThrow()
+                            .summary("g")
+                            .orElseThrow()
+                            .versions())
+                    .isEqualTo(4);
+        }
+    }
+
+    @Test
+    void the_memory_store_can_be_created_from_settings() throws Exception {
+        var service = TestServices.open(TopologyDescriptionSettings.memory());
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isTrue();
+        service.setTopology(TestClient.ALICE, VERSION, DESCRIPTION).join();
+        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEqualTo(Optional.of(DESCRIPTION));
+        assertThat(service.requiresTopologyPush(TestClient.ALICE, VERSION, false))
+                .isFalse();
+        service.deleteTopology(TestClient.ALICE, "g").join();
+        assertThat(service.getTopology(TestClient.ALICE, VERSION).join()).isEmpty();
+        service.close();
     }
 }
