@@ -21,6 +21,7 @@ import dev.topoxy.core.server.ProxyServer;
 import dev.topoxy.core.server.RelayHeap;
 import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.TlsReloader;
+import dev.topoxy.core.wire.SpareBuffers;
 import dev.topoxy.filters.alert.AlertSettings;
 import dev.topoxy.filters.cluster.Applications;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
@@ -159,7 +160,7 @@ public final class RunningProxy implements AutoCloseable {
         });
         metrics.add(out -> server.ifPresent(relay -> {
             out.add(Metric.DIRECT_MEMORY, relay.directMemory().total());
-            out.add(Metric.DIRECT_MEMORY_USED, relay.directMemory().used());
+            out.add(Metric.DIRECT_MEMORY_USED, SpareBuffers.usedDirectMemory());
             out.add(Metric.AGGREGATION_BUDGET, relay.aggregationBudget().total());
             out.add(Metric.AGGREGATION_USED, relay.aggregationBudget().used());
         }));

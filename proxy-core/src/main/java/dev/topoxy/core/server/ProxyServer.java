@@ -48,7 +48,7 @@ public final class ProxyServer implements AutoCloseable {
     private final ConnectionMemory connectionMemory;
     private final AggregationBudget aggregationBudget;
     private final DirectMemory directMemory =
-            new DirectMemory(SpareBuffers::usedDirectMemory, PlatformDependent.maxDirectMemory());
+            new DirectMemory(SpareBuffers::heldDirectMemory, PlatformDependent.maxDirectMemory());
 
     /** The clusters that accept connections. */
     private List<ClusterProxy> clusters = List.of();

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -21,33 +22,33 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
     /** The capacity of a spare buffer. */
     static final int BYTES = 32 * 1024;
 
-    static final int PER_THREAD = 16;
+    static final int PER_THREAD = 8;
 
     /** A spare buffer is free while it has only these references. With two, a stray release cannot reach the pool. */
     private static final int OWN_REFERENCES = 2;
 
     private static final PooledByteBufAllocator POOL = PooledByteBufAllocator.DEFAULT;
 
-    private static final List<@Nullable ByteBuf[]> OF_ALL_THREADS = new CopyOnWriteArrayList<>();
+    private static final List<ByteBuf[]> OF_ALL_THREADS = new CopyOnWriteArrayList<>();
 
-    private static final FastThreadLocal<@Nullable ByteBuf[]> SPARES = new FastThreadLocal<>() {
+    private static final FastThreadLocal<ByteBuf[]> SPARES = new FastThreadLocal<>() {
         @Override
-        protected @Nullable ByteBuf[] initialValue() {
+        protected ByteBuf[] initialValue() {
             if (!FastThreadLocalThread.currentThreadWillCleanupFastThreadLocals()) {
                 return new ByteBuf[0];
             }
-            @Nullable ByteBuf[] spares = new ByteBuf[PER_THREAD];
+            // All at once. Taken during a burst, they would lie between large buffers and fragment the pool for good.
+            ByteBuf[] spares = new ByteBuf[PER_THREAD];
+            Arrays.setAll(spares, any -> POOL.directBuffer(BYTES).retain());
             OF_ALL_THREADS.add(spares);
             return spares;
         }
 
         @Override
-        protected void onRemoval(@Nullable ByteBuf[] spares) {
+        protected void onRemoval(ByteBuf[] spares) {
             OF_ALL_THREADS.remove(spares);
             for (ByteBuf spare : spares) {
-                if (spare != null) {
-                    spare.release(OWN_REFERENCES);
-                }
+                spare.release(OWN_REFERENCES);
             }
         }
     };
@@ -58,13 +59,7 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
 
     /** Returns an empty spare buffer, which is released like any other, or null if all of this thread's are in use. */
     static @Nullable ByteBuf borrow() {
-        @Nullable ByteBuf[] spares = SPARES.get();
-        for (int i = 0; i < spares.length; i++) {
-            ByteBuf spare = spares[i];
-            if (spare == null) {
-                spare = POOL.directBuffer(BYTES).retain();
-                spares[i] = spare;
-            }
+        for (ByteBuf spare : SPARES.get()) {
             int references = spare.refCnt();
             assert references >= OWN_REFERENCES : "a buffer was released twice";
             if (references == OWN_REFERENCES) {
@@ -74,12 +69,17 @@ public final class SpareBuffers extends AbstractByteBufAllocator {
         return null;
     }
 
+    /** Returns the direct memory that the pool cannot hand out, which includes all spare buffers. */
+    public static long heldDirectMemory() {
+        return POOL.pinnedDirectMemory();
+    }
+
     /** Returns the direct memory of all buffers that are in use. A spare buffer only counts while it is lent. */
     public static long usedDirectMemory() {
-        long used = POOL.pinnedDirectMemory();
-        for (@Nullable ByteBuf[] spares : OF_ALL_THREADS) {
+        long used = heldDirectMemory();
+        for (ByteBuf[] spares : OF_ALL_THREADS) {
             for (ByteBuf spare : spares) {
-                used -= spare != null && spare.refCnt() == OWN_REFERENCES ? BYTES : 0;
+                used -= spare.refCnt() == OWN_REFERENCES ? BYTES : 0;
             }
         }
         return Math.max(0, used);

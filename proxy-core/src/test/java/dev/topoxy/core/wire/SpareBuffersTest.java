@@ -54,6 +54,18 @@ class SpareBuffersTest {
     }
 
     @Test
+    void a_thread_takes_all_its_spares_from_the_pool_at_once() {
+        NettyThread.run(() -> {
+            long before = SpareBuffers.heldDirectMemory();
+
+            allocator.ioBuffer(100).release();
+
+            assertThat(SpareBuffers.heldDirectMemory() - before)
+                    .isEqualTo(SpareBuffers.PER_THREAD * SpareBuffers.BYTES);
+        });
+    }
+
+    @Test
     void falls_back_to_the_pool_while_all_spares_are_in_use() {
         NettyThread.run(() -> {
             List<ByteBuf> held = new ArrayList<>();
