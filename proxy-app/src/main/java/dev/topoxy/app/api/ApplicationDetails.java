@@ -85,7 +85,7 @@ public record ApplicationDetails(
                 application.membership().nextProbe().orElse(null),
                 application
                         .deployment()
-                        .map(each -> NewVersion.of(cluster, application, each))
+                        .map(each -> NewVersion.of(cluster, each))
                         .orElse(null),
                 shortages);
     }
@@ -223,7 +223,7 @@ public record ApplicationDetails(
             Diff.@Nullable Loss rejection,
             List<Diff.Effect> consequences) {
 
-        static NewVersion of(Applications cluster, Application application, Deployment deployment) {
+        static NewVersion of(Applications cluster, Deployment deployment) {
             return new NewVersion(
                     ApplicationList.NewVersion.of(cluster, deployment),
                     deployment.oldMembers(),
@@ -235,7 +235,7 @@ public record ApplicationDetails(
                     deployment.description().isPresent(),
                     deployment.description().map(DescriptionVersion::digest).orElse(null),
                     deployment.reason().orElse(null),
-                    application.rejection().map(Diff.Loss::of).orElse(null),
+                    deployment.rejection().map(Diff.Loss::of).orElse(null),
                     deployment.consequences().stream().map(Diff.Effect::of).toList());
         }
     }

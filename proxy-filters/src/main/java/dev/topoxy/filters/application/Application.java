@@ -19,7 +19,6 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.traffic.GroupErrors;
 import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.TopicUse;
@@ -93,17 +92,6 @@ public record Application(
     /** Returns the reported metrics, or empty lists if there are none. */
     public ApplicationMetrics metrics() {
         return reported.orElse(NO_METRICS);
-    }
-
-    /**
-     * Returns a short account of the losses that the new version was rejected for. Returns empty if it was rejected for
-     * another reason, even if it has losses that the settings allow.
-     */
-    public Optional<Rejection> rejection() {
-        return deployment
-                .filter(each -> each.state() == Deployment.State.REFUSED)
-                .flatMap(refused -> Rejection.of(name, refused.consequences())
-                        .filter(rejection -> refused.reason().orElse("").contains(rejection.cause())));
     }
 
     /** Returns whether a member runs or joins. */

@@ -2,6 +2,7 @@ package dev.topoxy.filters.deploy;
 
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.topology.diff.Consequence;
+import dev.topoxy.filters.topology.diff.Rejection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -65,5 +66,14 @@ public record Deployment(
         oldInstances = List.copyOf(oldInstances);
         newMembers = List.copyOf(newMembers);
         consequences = List.copyOf(consequences);
+    }
+
+    /**
+     * Returns a short account of the losses that the new version was rejected for. Returns empty if it was rejected for
+     * another reason, even if it has losses that the settings allow.
+     */
+    public Optional<Rejection> rejection() {
+        boolean isForLosses = state == State.REFUSED && !allowed.orElse(true);
+        return isForLosses ? Rejection.of(groupId, consequences) : Optional.empty();
     }
 }

@@ -19,7 +19,7 @@ final class DeploymentDiagnosis {
                 .map(deployment -> {
                     Problem problem = deployment.state() == Deployment.State.WAITING
                             ? waiting(application, deployment)
-                            : refused(application, deployment);
+                            : refused(deployment);
                     return dropsAllInputs(application, deployment)
                             ? problem.adding("The two have no input in common. " + Advice.SHARED_ID)
                             : problem;
@@ -39,14 +39,14 @@ final class DeploymentDiagnosis {
         return !inputs.isEmpty() && dropped.containsAll(inputs);
     }
 
-    private static Problem refused(Application application, Deployment deployment) {
+    private static Problem refused(Deployment deployment) {
         return Problem.of(
                 Kind.DEPLOYMENT_REFUSED,
                 deployment.state().name(),
                 deployment.state() == Deployment.State.REFUSED
                         ? "The new version was rejected"
                         : "The new version has waited too long",
-                application
+                deployment
                         .rejection()
                         .map(rejection -> rejection.cause() + ". " + rejection.fix())
                         .or(deployment::reason)

@@ -29,7 +29,6 @@ import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
-import dev.topoxy.filters.topology.diff.Rejection;
 import dev.topoxy.filters.topology.diff.Rule;
 import dev.topoxy.filters.version.GroupCatalog;
 import java.time.Duration;
@@ -373,11 +372,14 @@ class DiagnosisTest {
     }
 
     private static Deployment deployment(Deployment.State state, Optional<String> reason) {
-        return deployment(state, reason, List.of());
+        return deployment(state, reason, Optional.empty(), List.of());
     }
 
     private static Deployment deployment(
-            Deployment.State state, Optional<String> reason, List<Consequence> consequences) {
+            Deployment.State state,
+            Optional<String> reason,
+            Optional<Boolean> allowed,
+            List<Consequence> consequences) {
         return new Deployment(
                 "shop",
                 state,
@@ -387,7 +389,7 @@ class DiagnosisTest {
                 List.of("m1"),
                 List.of("shop-0"),
                 List.of(),
-                Optional.empty(),
+                allowed,
                 reason,
                 consequences,
                 Optional.empty());
@@ -404,11 +406,12 @@ class DiagnosisTest {
     @Test
     void a_rejection_is_reported_with_its_cause_and_fix_only_if_its_losses_are_the_reason() {
         List<Consequence> losses = List.of(Rule.STORE_REMOVED.of("totals"), Rule.STORE_REMOVED.of("counts"));
-        deployment = Optional.of(deployment(
-                Deployment.State.REFUSED, Rejection.of("shop", losses).map(Rejection::message), losses));
+        deployment = Optional.of(
+                deployment(Deployment.State.REFUSED, Optional.of("In any words."), Optional.of(false), losses));
         assertThat(only(Kind.DEPLOYMENT_REFUSED).text())
                 .isEqualTo("2 stores will be removed. Keep the store if you need its contents.");
-        deployment = Optional.of(deployment(Deployment.State.REFUSED, Optional.of("The reset is unsafe."), losses));
+        deployment = Optional.of(
+                deployment(Deployment.State.REFUSED, Optional.of("The reset is unsafe."), Optional.of(true), losses));
         assertThat(only(Kind.DEPLOYMENT_REFUSED).text()).isEqualTo("The reset is unsafe.");
     }
 
