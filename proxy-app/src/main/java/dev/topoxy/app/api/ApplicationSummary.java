@@ -85,8 +85,8 @@ public record ApplicationSummary(
 
         /** Counts silent instances in the total only. */
         static Instances of(Application application) {
-            int seen = application.liveInstances();
-            int listed = application.instances();
+            int seen = application.instances().countAlive();
+            int listed = application.instances().count();
             OptionalInt described = application.membership().processes();
             return seen < listed
                     ? new Instances(seen, Math.max(listed, described.orElse(0)))
@@ -185,7 +185,7 @@ public record ApplicationSummary(
                 countByState(offsets),
                 tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
                 Instances.of(application),
-                application.isPartial(),
+                application.instances().isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),
                 cluster.whyNoMetrics(application).orElse(null),
                 cluster.groups()

@@ -71,7 +71,7 @@ public record MemberDetails(
         /** The metrics of a member outlive it. It is only known to be gone if all members of its group are known. */
         static Heartbeats ofUnlisted(Application application) {
             return application.membership().equals(Membership.NONE)
-                            || application.isPartial()
+                            || application.instances().isPartial()
                             || application.observed().whyIncomplete().isPresent()
                     ? NONE
                     : only(Records.word(MemberState.GONE));

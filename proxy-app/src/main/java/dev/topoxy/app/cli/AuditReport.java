@@ -66,7 +66,7 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
             return new Entry(
                     application.name(),
                     application.membership().protocol().map(Records::word).orElse(null),
-                    application.instances(),
+                    application.instances().count(),
                     offsets.partitions().size(),
                     offsets.lag().isPresent() ? offsets.lag().getAsLong() : null,
                     leastLag(offsets),

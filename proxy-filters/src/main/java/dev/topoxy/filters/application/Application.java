@@ -20,15 +20,12 @@ import dev.topoxy.filters.telemetry.ApplicationMetrics.Latency;
 import dev.topoxy.filters.telemetry.MetricsHistory;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.traffic.GroupErrors;
-import dev.topoxy.filters.traffic.InstanceHeartbeats;
 import dev.topoxy.filters.traffic.TopicUse;
 import dev.topoxy.filters.version.TopologyState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -223,22 +220,6 @@ public record Application(
         return tasks;
     }
 
-    /**
-     * Returns whether other proxies see a part of the application. If the number of instances is unknown, the
-     * tasks show it: those of a subtopology are numbered without gaps, so members elsewhere must have the missing ones.
-     */
-    public boolean isPartial() {
-        if (membership.processes().isPresent()) {
-            return !membership.members().isEmpty()
-                    && instances() < membership.processes().getAsInt();
-        }
-        Map<String, List<String>> partitions = activeTasks().keySet().stream()
-                .collect(Collectors.groupingBy(
-                        Tasks::subtopology, Collectors.mapping(Tasks::partition, Collectors.toList())));
-        return partitions.values().stream()
-                .anyMatch(known -> !known.get(known.size() - 1).equals(String.valueOf(known.size() - 1)));
-    }
-
     /** Returns the tasks that have no member, or a silent one. */
     public Set<String> waitingTasks() {
         Stream<String> moving = interruptions()
@@ -258,72 +239,8 @@ public record Application(
                 .filter(interruption -> interruption.to().isEmpty());
     }
 
-    /**
-     * Returns the number of application instances that this proxy sees, including silent ones. Plain consumers are counted separately, because
-     * their default client ids are the same in each process.
-     */
-    public int instances() {
-        return countInstances(membership.members());
-    }
-
-    /** Returns the number of those {@link #instances} that have a member that is alive. */
-    public int liveInstances() {
-        List<Member> alive = membership.members().stream()
-                .filter(member -> stateOf(member).isAlive())
-                .toList();
-        return alive.isEmpty() && !membership.members().isEmpty() ? 0 : countInstances(alive);
-    }
-
-    private int countInstances(List<Member> members) {
-        if (membership.isPlainConsumer()) {
-            return members.size();
-        }
-        return (int)
-                (members.isEmpty()
-                        ? metrics().threads().stream()
-                                .map(thread -> Member.thread(thread.clientId()).isPresent()
-                                        ? Member.instance(thread.clientId())
-                                        : thread.memberId())
-                                .distinct()
-                                .count()
-                        : members.stream()
-                                .map(member ->
-                                        member.processId().orElseGet(() -> member.instance() + " " + member.address()))
-                                .distinct()
-                                .count());
-    }
-
-    /** Returns the name of the application instance that a member belongs to, if the member is known. */
-    public Optional<String> instanceOf(String memberId) {
-        return Stream.concat(
-                        membership.members().stream()
-                                .filter(member -> member.id().equals(memberId))
-                                .map(Member::instance),
-                        metrics().threads().stream()
-                                .filter(thread -> thread.memberId().equals(memberId))
-                                .map(thread -> Member.instance(thread.clientId())))
-                .findFirst();
-    }
-
-    /** Returns the name that the list of members has, or had, for the instance in a failure or an abort. */
-    public String nameOf(String instance) {
-        return errors.instances().stream()
-                .filter(each -> each.instance().equals(instance))
-                .max(Comparator.comparing(InstanceHeartbeats::seen))
-                .map(this::listedName)
-                .orElse(instance);
-    }
-
-    /** The list appends an address or a process id to a name that several instances have. */
-    private String listedName(InstanceHeartbeats instance) {
-        String address = instance.source().address();
-        return membership.members().stream()
-                .filter(member -> member.clientId().equals(instance.clientId()))
-                .filter(member -> member.address().equals(address))
-                .filter(Member::hasQualifiedName)
-                .map(Member::instance)
-                .findFirst()
-                .orElse(instance.name());
+    public ApplicationInstances instances() {
+        return new ApplicationInstances(this);
     }
 
     /** Returns the task that reads a partition, if it is known which subtopology reads the topic. */

@@ -41,8 +41,9 @@ final class PartitionSelection {
         this.history = history;
         application = group.application();
         owners = new PartitionOwners(application.membership().members(), application.observed());
-        seesAllInstances =
-                !group.hasMembers() || (application.membership().processes().isPresent() && !application.isPartial());
+        seesAllInstances = !group.hasMembers()
+                || (application.membership().processes().isPresent()
+                        && !application.instances().isPartial());
         group.facts().partitions().forEach(facts -> known.put(facts.name(), withOwner(facts)));
         owners.assigned().stream()
                 .filter(name -> Topic.isValid(name.topic()) && name.partition() >= 0)

@@ -82,7 +82,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 .distinct()
                 .toList();
         return ids.size() == 1
-                        && !application.isPartial()
+                        && !application.instances().isPartial()
                         && !application.membership().isPlainConsumer()
                 ? Optional.of(ids.get(0))
                 : Optional.empty();

@@ -56,7 +56,7 @@ record ThreadAssessment(
         for (ThreadWaits waits : measured) {
             List<Member> namesakes = members.getOrDefault(List.of(waits.clientId(), waits.address()), List.of());
             if (namesakes.isEmpty()) {
-                String instance = application.nameOf(waits.instance());
+                String instance = application.instances().nameOf(waits.instance());
                 others.add(new ThreadAssessment(
                         application,
                         instance,
@@ -96,7 +96,7 @@ record ThreadAssessment(
                     .toList();
         }
         if (candidates.size() > 1) {
-            String instance = application.nameOf(waits.instance());
+            String instance = application.instances().nameOf(waits.instance());
             candidates = candidates.stream()
                     .filter(member -> member.instance().equals(instance))
                     .toList();

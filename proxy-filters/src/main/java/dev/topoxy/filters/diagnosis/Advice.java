@@ -83,7 +83,7 @@ final class Advice {
                                 .filter(own -> !own.byTopic().containsKey(topic))
                                 .isPresent()))
                 .toList();
-        return unassigned.isEmpty() || application.isPartial()
+        return unassigned.isEmpty() || application.instances().isPartial()
                 ? ""
                 : " Nobody was assigned " + HumanReadable.names(unassigned) + ", although a member has subscribed."
                         + " If different applications share this `group.id`, give each its own.";

@@ -55,8 +55,9 @@ final class DeploymentDiagnosis {
     }
 
     private static Problem waiting(Application application, Deployment deployment) {
-        List<Optional<String>> known =
-                deployment.oldMembers().stream().map(application::instanceOf).toList();
+        List<Optional<String>> known = deployment.oldMembers().stream()
+                .map(application.instances()::ofMember)
+                .toList();
         List<String> running = known.stream().allMatch(Optional::isPresent)
                 ? known.stream().flatMap(Optional::stream).distinct().sorted().toList()
                 : deployment.oldInstances();

@@ -81,7 +81,7 @@ final class ErrorDiagnosis {
         if (failure.operation() == Operation.ASSIGNMENT) {
             return StatusDiagnosis.of(application, failure);
         }
-        String instance = application.nameOf(failure.source().instance());
+        String instance = application.instances().nameOf(failure.source().instance());
         Optional<Problem> problem = ErrorCatalog.find(failure.error())
                 .map(entry -> new ErrorText(application.name(), failure).problem(entry.kind(), instance));
         return failure.error().equals("UNRELEASED_INSTANCE_ID") && !isHeldByLivingMember(failure)
@@ -141,7 +141,7 @@ final class ErrorDiagnosis {
     }
 
     private Problem throttled(Throttling period) {
-        String instance = application.nameOf(period.source().instance());
+        String instance = application.instances().nameOf(period.source().instance());
         boolean writing = period.operation() == Operation.WRITE;
         return Problem.of(
                 Problem.Kind.THROTTLED,

@@ -167,7 +167,7 @@ final class LagDiagnosis {
                 .sum();
         boolean exact = blocked.stream().allMatch(each -> each.backlog().isPresent());
         List<String> instances = blocked.stream()
-                .flatMap(each -> each.member().flatMap(application::instanceOf).stream())
+                .flatMap(each -> each.member().flatMap(application.instances()::ofMember).stream())
                 .distinct()
                 .toList();
         problems.add(locate(
@@ -249,7 +249,7 @@ final class LagDiagnosis {
                 .orElseThrow();
         List<PartitionOffsets> ofMember =
                 inTopic.only(each -> each.member().equals(highest.member())).partitions();
-        Optional<String> instance = highest.member().flatMap(application::instanceOf);
+        Optional<String> instance = highest.member().flatMap(application.instances()::ofMember);
         Instant since = application.time().minus(trend.behind());
         MainActivity activity = MainActivity.ofMember(application, highest.member(), since);
         Function<String, Problem> problem =

@@ -81,7 +81,7 @@ final class MetricsDiagnosis {
                 .max()
                 .orElse(0));
         List<String> instances = blocked.stream()
-                .flatMap(thread -> application.instanceOf(thread.memberId()).stream())
+                .flatMap(thread -> application.instances().ofMember(thread.memberId()).stream())
                 .distinct()
                 .toList();
         Optional<String> member = Optional.of(blocked.get(0).memberId());

@@ -143,7 +143,7 @@ public final class ProblemTracker {
             return found;
         }
         // At first, the partitions of an instance that has not shown itself are missing.
-        boolean seesAll = !application.isPartial() || Patience.RESTART.isOverAfter(uptime());
+        boolean seesAll = !application.instances().isPartial() || Patience.RESTART.isOverAfter(uptime());
         InheritedProblems after = before.after(application, found, seesAll && evidentlyWorks(application));
         inherited.put(application.name(), after);
         return Stream.concat(found.stream(), after.openProblems().stream()).toList();

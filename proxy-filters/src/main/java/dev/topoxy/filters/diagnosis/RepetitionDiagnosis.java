@@ -115,7 +115,8 @@ final class RepetitionDiagnosis {
     private Optional<Problem> abortedTransactions() {
         List<Abort> aborts = application.errors().transactions().aborts().stream()
                 .filter(abort -> !abort.timedOut()
-                        && !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time()))
+                        && !application.waitedForSilentMember(
+                                application.instances().nameOf(abort.instance()), abort.time()))
                 .toList();
         return aborts.stream()
                 .collect(Collectors.groupingBy(
@@ -131,8 +132,9 @@ final class RepetitionDiagnosis {
                         loop,
                         loop.times + " transactions were aborted",
                         "Their records are processed again. The log of "
-                                + application.nameOf(
-                                        aborts.get(aborts.size() - 1).instance()) + " has the exception."));
+                                + application
+                                        .instances()
+                                        .nameOf(aborts.get(aborts.size() - 1).instance()) + " has the exception."));
     }
 
     /** After scaling, probing rebalances are normal as long as each moves a task. */

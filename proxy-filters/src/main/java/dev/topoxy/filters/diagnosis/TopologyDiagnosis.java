@@ -35,7 +35,7 @@ final class TopologyDiagnosis {
                         mixedTopologies(
                                 subscriptions,
                                 topic -> !application.isInternal(topic),
-                                application::instanceOf,
+                                application.instances()::ofMember,
                                 application.time()),
                         stateLost(application.name(), state, application.time()))
                 .flatMap(Optional::stream)

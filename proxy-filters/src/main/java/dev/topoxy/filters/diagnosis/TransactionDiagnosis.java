@@ -22,7 +22,8 @@ final class TransactionDiagnosis {
                 .filter(abort ->
                         Patience.TRANSIENT.isOverAfter(application.observed().since(abort.time())))
                 .filter(abort -> abort.timedOut() && !isOvercome(application, abort))
-                .filter(abort -> !application.waitedForSilentMember(application.nameOf(abort.instance()), abort.time()))
+                .filter(abort -> !application.waitedForSilentMember(
+                        application.instances().nameOf(abort.instance()), abort.time()))
                 .toList();
         if (timeouts.isEmpty()) {
             return List.of();
@@ -41,7 +42,7 @@ final class TransactionDiagnosis {
                 .filter(abort -> !abort.time().isBefore(loop.start()))
                 .count();
         Abort last = timeouts.get(timeouts.size() - 1);
-        String instance = application.nameOf(last.instance());
+        String instance = application.instances().nameOf(last.instance());
         Duration timeout = Duration.ofMillis(last.timeoutMillis());
         return List.of(Problem.of(
                 Problem.Kind.TRANSACTION_TIMEOUT,

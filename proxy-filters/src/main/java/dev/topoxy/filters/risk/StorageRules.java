@@ -43,7 +43,8 @@ final class StorageRules {
                 .need(inspection.facts().sizes(application.name()), Kind.SLOW_FAILOVER)
                 .orElse(Map.of());
         int instances = Math.max(
-                application.instances(), application.membership().processes().orElse(1));
+                application.instances().count(),
+                application.membership().processes().orElse(1));
         double bytes = inspection.roles().changelogs().stream()
                         .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
                         .sum()

@@ -47,7 +47,7 @@ final class TimelineEvents {
 
     /** Leaves out the broker's message and the ids in the request, which may name other applications. */
     private static TimelineEvent of(Application application, Failure failure) {
-        String instance = application.nameOf(failure.source().instance());
+        String instance = application.instances().nameOf(failure.source().instance());
         OptionalInt partition = failure.target().partition();
         String place = failure.topic().isEmpty()
                 ? ""
@@ -87,7 +87,7 @@ final class TimelineEvents {
     }
 
     private static TimelineEvent of(Application application, Abort abort) {
-        String instance = application.nameOf(abort.instance());
+        String instance = application.instances().nameOf(abort.instance());
         String title = abort.timedOut()
                 ? "A transaction of " + instance + " timed out."
                 : instance + " aborted a transaction.";

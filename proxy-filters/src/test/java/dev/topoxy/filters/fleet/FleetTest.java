@@ -182,8 +182,8 @@ class FleetTest {
                 .build();
         assertThat(shop.activeTasks()).as("until another member has its task").containsOnlyKeys("0_0", "0_1");
         assertThat(shop.waitingTasks()).containsExactly("0_1");
-        assertThat(shop.instances()).isEqualTo(2);
-        assertThat(shop.liveInstances()).isEqualTo(1);
+        assertThat(shop.instances().count()).isEqualTo(2);
+        assertThat(shop.instances().countAlive()).isEqualTo(1);
 
         pass(30);
         assertThat(one.active()).containsOnlyKeys("a");
