@@ -110,7 +110,8 @@ class LauncherTest {
                 new String[] {"run", "--profile", "sidecar", "--config", "a b"},
                 new String[] {"run", "--config", "a b", "--profile=sidecar"})) {
             assertThat(run(program, java, arguments).text().lines())
-                    .contains("-XX:FreqInlineSize=50", small, "-XX:ArchiveRelocationMode=0")
+                    .contains(
+                            "-XX:FreqInlineSize=50", small, "-XX:ActiveProcessorCount=2", "-XX:ArchiveRelocationMode=0")
                     .endsWith("dev.topoxy.app.Topoxy", "run", "--config", "a b");
         }
     }

@@ -38,7 +38,7 @@ final class ProxySection {
             "event.loop.threads",
             Types.integer("a number of threads", 0, 1024),
             "0",
-            "Number of threads that relay data. `0` means one per processor.");
+            "Number of threads that relay data. `0` means one per processor, or two with the Java options of a sidecar.");
 
     private static final ConfigKey<Duration> SHUTDOWN_DELAY = ConfigKey.of(
             "shutdown.delay.ms",
