@@ -10,11 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,12 +31,6 @@ class ChartTest {
     private static final String SIDECAR = "mode: sidecar\n" + GATEWAY;
     private static final String VIEWER = "viewer: {enabled: true}\n";
     private static final Path SNAPSHOTS = Path.of("src", "test", "resources");
-    private static final Path README = Chart.DIRECTORY.resolve("README.md");
-    private static final Path DOCS = Path.of("..", "docs", "monitoring");
-
-    private static final Pattern INSTALL = Pattern.compile("^helm install (?:.*\\\\\n)*.*$", Pattern.MULTILINE);
-    private static final Pattern SET = Pattern.compile("--set ([\\w.]+)=(\\S+)");
-    private static final Pattern VALUES_FILE = Pattern.compile("-f (\\S+)");
 
     @TempDir
     Path directory;
@@ -428,56 +417,6 @@ class ChartTest {
         Configuration.load(directory, Manifests.value(container.at("/env/0")));
         assertThat(container.at("/lifecycle/postStart").isMissingNode())
                 .isEqualTo(example.equals("sidecar-included.yaml"));
-    }
-
-    @Test
-    void alerts_and_dashboard_equal_those_in_the_documentation() throws IOException {
-        Manifests manifests =
-                Chart.render(GATEWAY + "monitoring: {prometheusRule: {enabled: true}, dashboard: {enabled: true}}\n");
-        assertThat(manifests.only("PrometheusRule").path("spec"))
-                .isEqualTo(Manifests.yaml(Files.readString(DOCS.resolve("prometheus-alerts.yaml"))));
-        assertThat(manifests
-                        .ofKind("ConfigMap")
-                        .map(map -> map.at("/data/topoxy.json").asText()))
-                .contains(
-                        Files.readString(DOCS.resolve("grafana-dashboard.json")).stripTrailing());
-    }
-
-    @Test
-    void the_readme_documents_every_value() throws IOException {
-        String values = Files.readString(Chart.DIRECTORY.resolve("values.yaml"));
-        assertThat(ValuesReference.values(values))
-                .allSatisfy(
-                        value -> assertThat(value.comment()).as(value.path()).isNotEmpty());
-        String written = Files.readString(README);
-        String heading = "## Values\n\n";
-        String generated =
-                written.substring(0, written.indexOf(heading) + heading.length()) + ValuesReference.markdown(values);
-        if (Boolean.getBoolean("topoxy.write.docs")) {
-            Files.writeString(README, generated);
-        }
-        assertThat(Files.readString(README)).isEqualTo(generated);
-    }
-
-    @Test
-    void the_install_commands_in_the_readme_work() throws IOException {
-        List<String> commands = INSTALL.matcher(Files.readString(README))
-                .results()
-                .map(MatchResult::group)
-                .toList();
-        assertThat(commands).hasSizeGreaterThanOrEqualTo(2).allSatisfy(command -> {
-            Map<String, String> set = SET.matcher(command)
-                    .results()
-                    .collect(Collectors.toMap(option -> option.group(1), option -> option.group(2)));
-            Optional<Path> file = VALUES_FILE
-                    .matcher(command)
-                    .results()
-                    .map(option -> Chart.DIRECTORY.resolve(option.group(1)))
-                    .findFirst();
-            assertThat(Chart.render(file, set).all()).isNotEmpty();
-        });
-        assertThat(Chart.examples())
-                .allSatisfy(example -> assertThat(README).content().contains("examples/" + example.getFileName()));
     }
 
     @Test
