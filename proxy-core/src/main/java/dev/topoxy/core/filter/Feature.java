@@ -26,7 +26,8 @@ public interface Feature {
     default void clusterIdReported(String clusterId) {}
 
     /**
-     * Receives each failure to connect a client to a broker, or to get a first response. Called on an event loop.
+     * Receives each failure to connect a client to a broker, or to get a first response. The latter is repeated every five
+     * seconds while the client waits. Called on an event loop.
      *
      * @param broker has the id {@link Broker#BOOTSTRAP} if no bootstrap server could be reached
      * @param reason the error, such as "Connection refused"

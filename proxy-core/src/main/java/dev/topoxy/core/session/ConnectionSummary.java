@@ -26,21 +26,11 @@ record ConnectionSummary(
         Optional<Relayed> relayed,
         CloseReason reason) {
 
-    /** Less than any client waits for its first response. */
-    private static final long NO_RESPONSE_NANOS = 5_000_000_000L;
-
     /** The connected broker and the traffic with both sides. */
     record Relayed(HostPort broker, long requests, long bytesFromClient, long bytesFromBroker) {}
 
-    /**
-     * Returns the broker's part in the end of a connection on which it has not responded, if it has one. A load balancer or a
-     * port mapping accepts connections even if there is no broker behind it.
-     */
-    Optional<String> whyUnanswered() {
-        return switch (reason.kind()) {
-            case BROKER_CLOSED, BROKER_IO_ERROR -> Optional.of("the connection was closed without a response");
-            default -> openNanos >= NO_RESPONSE_NANOS ? Optional.of("there was no response") : Optional.empty();
-        };
+    boolean wasEndedByBroker() {
+        return reason.kind() == CloseReason.Kind.BROKER_CLOSED || reason.kind() == CloseReason.Kind.BROKER_IO_ERROR;
     }
 
     /** Logs the reason as a warning. The log limits repeated warnings for the same reason. */

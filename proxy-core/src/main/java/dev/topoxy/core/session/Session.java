@@ -56,6 +56,9 @@ public final class Session {
             CloseReason.Kind.TOO_MANY_CONNECTIONS,
             "a new connection needed its memory, and the broker had not accepted the client yet");
 
+    /** Less than any client waits for its first response. */
+    private static final Duration NO_RESPONSE = Duration.ofSeconds(5);
+
     private sealed interface Phase {
         record Silent() implements Phase {}
 
@@ -80,6 +83,7 @@ public final class Session {
     private Phase phase = new Phase.Silent();
     private int reads;
     private @Nullable Future<?> firstRequestTimeout;
+    private @Nullable Future<?> firstResponseTimeout;
 
     /** The reason to end the session after its last response. Reported unless an unexpected event ends it first. */
     private @Nullable CloseReason requestedReason;
@@ -171,11 +175,23 @@ public final class Session {
         log.debug("Connection {}: connected to broker {}", id, broker.address());
         Relay relay = new Relay(this, client, broker);
         enter(new Phase.Relaying(relay));
+        expectFirstResponse(relay);
         relay.start();
         EarlyInputBuffer earlyInput = client.pipeline().get(EarlyInputBuffer.class);
         if (earlyInput != null) {
             earlyInput.handOver();
         }
+    }
+
+    /** Reports a broker that accepts connections but does not respond, for as long as the client waits. */
+    private void expectFirstResponse(Relay relay) {
+        Runnable check = () -> {
+            if (relay.awaitsApiVersions()) {
+                connectFailed(relay.brokerAddress(), "there was no response");
+                expectFirstResponse(relay);
+            }
+        };
+        firstResponseTimeout = eventLoop().schedule(check, NO_RESPONSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void enter(Phase next) {
@@ -253,6 +269,9 @@ public final class Session {
         if (firstRequestTimeout != null) {
             firstRequestTimeout.cancel(false);
         }
+        if (firstResponseTimeout != null) {
+            firstResponseTimeout.cancel(false);
+        }
         idleTimeout.cancel();
         ConnectionSummary summary = new ConnectionSummary(
                 id,
@@ -265,8 +284,9 @@ public final class Session {
             summary.warn(reason.kind().causedByClient() ? clientErrors : warnings);
         }
         summary.log(log);
-        if (relay != null && relay.awaitsApiVersions()) {
-            summary.whyUnanswered().ifPresent(why -> connectFailed(relay.brokerAddress(), why));
+        // A load balancer or a port mapping accepts connections even if there is no broker behind it.
+        if (relay != null && relay.awaitsApiVersions() && summary.wasEndedByBroker()) {
+            connectFailed(relay.brokerAddress(), "the connection was closed without a response");
         }
         settings.listener().connectionClosed(reason.kind());
     }

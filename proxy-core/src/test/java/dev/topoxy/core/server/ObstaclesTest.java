@@ -102,6 +102,25 @@ class ObstaclesTest {
     }
 
     @Test
+    void a_broker_that_does_not_respond_is_reported_again_and_again_while_the_client_waits() throws Exception {
+        try (ScriptedBroker frozen = ScriptedBroker.withScript(wire -> {
+                    wire.read();
+                    wire.read();
+                });
+                ScriptedBroker bootstrap = listing(frozen);
+                TestProxy proxy = TestProxy.of(List.of(bootstrap.address()), feature)) {
+            exchange(proxy.connect(), METADATA);
+            try (Wire client = proxy.connectToNode(1)) {
+                client.send(API_VERSIONS);
+
+                await().atMost(Duration.ofSeconds(30)).until(() -> failures.size() >= 2);
+                assertThat(failures)
+                        .containsOnly(new Failure(new Broker(1, frozen.address()), "there was no response"));
+            }
+        }
+    }
+
+    @Test
     void an_event_loop_reports_that_it_has_stalled() throws Exception {
         try (ScriptedBroker broker = ScriptedBroker.responding(request -> BrokerResponses.to(request, Map.of()));
                 TestProxy proxy = TestProxy.of(List.of(broker.address()), feature)) {
