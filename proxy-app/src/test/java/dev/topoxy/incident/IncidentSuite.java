@@ -42,6 +42,8 @@ public final class IncidentSuite {
             .withProperty("group.streams.heartbeat.interval.ms", "3000")
             .withProperty("transaction.abort.timed.out.transaction.cleanup.interval.ms", "2000");
 
+    private static final ClusterSpec ONE_BROKER = ClusterSpec.of(KafkaArtifacts.V4_3);
+
     /** Without a controller, nobody would remove dead brokers from the replicas, and requests would only hang. */
     private static final ClusterSpec THREE_BROKERS = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withNodes(0, 1, 2)
@@ -56,6 +58,7 @@ public final class IncidentSuite {
                     RestoreSituations.ALL,
                     BrokerIncidents.ALL,
                     NetworkIncidents.ALL,
+                    OutageIncidents.ALL,
                     GroupIncidents.ALL,
                     OffsetIncidents.ALL,
                     AmbiguousIncidents.ALL,
@@ -103,7 +106,7 @@ public final class IncidentSuite {
     private List<Outcome> run(Pattern names) throws InterruptedException, ExecutionException {
         Map<Boolean, List<Incident>> byOwnCluster = ALL.stream()
                 .filter(incident -> names.matcher(incident.name()).find())
-                .collect(Collectors.partitioningBy(incident -> incident.setup().hasOwnCluster()));
+                .collect(Collectors.partitioningBy(incident -> incident.setup().ownBrokers() > 0));
         List<CompletableFuture<Outcome>> alone = byOwnCluster.getOrDefault(true, List.of()).stream()
                 .map(incident -> inOwnThread(incident, () -> playOnOwnCluster(incident)))
                 .toList();
@@ -134,7 +137,8 @@ public final class IncidentSuite {
     }
 
     private Outcome playOnOwnCluster(Incident incident) {
-        try (Stage stage = stage(THREE_BROKERS, Files.createDirectories(directory.resolve(incident.name())))) {
+        ClusterSpec cluster = incident.setup().ownBrokers() == 1 ? ONE_BROKER : THREE_BROKERS;
+        try (Stage stage = stage(cluster, Files.createDirectories(directory.resolve(incident.name())))) {
             return play(stage, incident);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

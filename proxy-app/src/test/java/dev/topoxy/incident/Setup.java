@@ -2,13 +2,17 @@ package dev.topoxy.incident;
 
 import java.util.Locale;
 
-/** How the application of an incident is deployed. Each method returns a changed copy. */
-record Setup(String protocol, boolean isExactlyOnce, int instances, Route route, boolean hasOwnCluster) {
+/**
+ * How the application of an incident is deployed. Each method returns a changed copy.
+ *
+ * @param ownBrokers the size of its own cluster; 0 if it shares a broker with other incidents
+ */
+record Setup(String protocol, boolean isExactlyOnce, int instances, Route route, int ownBrokers) {
 
-    static final Setup STREAMS = new Setup("streams", false, 1, Route.PROXY, false);
-    static final Setup CLASSIC = new Setup("classic", false, 1, Route.PROXY, false);
-    static final Setup SHARE = new Setup("share", false, 1, Route.PROXY, false);
-    static final Setup CONSUMER = new Setup("consumer", false, 1, Route.PROXY, false);
+    static final Setup STREAMS = new Setup("streams", false, 1, Route.PROXY, 0);
+    static final Setup CLASSIC = new Setup("classic", false, 1, Route.PROXY, 0);
+    static final Setup SHARE = new Setup("share", false, 1, Route.PROXY, 0);
+    static final Setup CONSUMER = new Setup("consumer", false, 1, Route.PROXY, 0);
 
     /** The way from the instances to the brokers. */
     enum Route {
@@ -21,24 +25,29 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
     }
 
     Setup exactlyOnce() {
-        return new Setup(protocol, true, instances, route, hasOwnCluster);
+        return new Setup(protocol, true, instances, route, ownBrokers);
     }
 
     Setup times(int count) {
-        return new Setup(protocol, isExactlyOnce, count, route, hasOwnCluster);
+        return new Setup(protocol, isExactlyOnce, count, route, ownBrokers);
     }
 
     Setup secured() {
-        return new Setup(protocol, isExactlyOnce, instances, Route.SECURED, hasOwnCluster);
+        return new Setup(protocol, isExactlyOnce, instances, Route.SECURED, ownBrokers);
     }
 
     Setup sidecars() {
-        return new Setup(protocol, isExactlyOnce, instances, Route.SIDECARS, hasOwnCluster);
+        return new Setup(protocol, isExactlyOnce, instances, Route.SIDECARS, ownBrokers);
     }
 
     /** Gives the application three brokers, which its script may kill. */
     Setup onOwnCluster() {
-        return new Setup(protocol, isExactlyOnce, instances, route, true);
+        return new Setup(protocol, isExactlyOnce, instances, route, 3);
+    }
+
+    /** Gives the application a cluster of one broker, which its script may kill. */
+    Setup onOwnBroker() {
+        return new Setup(protocol, isExactlyOnce, instances, route, 1);
     }
 
     @Override
@@ -46,7 +55,7 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
         return protocol
                 + (isExactlyOnce ? ", exactly-once" : "")
                 + (instances > 1 ? ", " + instances + " instances" : "")
-                + (hasOwnCluster ? ", three brokers" : "")
+                + (ownBrokers > 1 ? ", three brokers" : "")
                 + (route == Route.PROXY ? "" : ", " + route.name().toLowerCase(Locale.ROOT));
     }
 }

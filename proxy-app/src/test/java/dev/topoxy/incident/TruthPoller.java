@@ -46,7 +46,13 @@ final class TruthPoller implements AutoCloseable {
         if (asking.isEmpty()) {
             return;
         }
-        cluster.brokers().stream().filter(KafkaBroker::isAlive).forEach(this::connect);
+        for (KafkaBroker broker : cluster.brokers()) {
+            if (broker.isResponsive()) {
+                connect(broker);
+            } else {
+                Utils.closeQuietly(clients.remove(broker.nodeId()), "client");
+            }
+        }
         BrokerSurvey survey = new BrokerSurvey(
                 clients, asking.stream().map(recorder -> recorder.application).toList());
         asking.forEach(recorder -> recorder.update(at -> survey.truth(at, recorder.application, recorder::owns)));

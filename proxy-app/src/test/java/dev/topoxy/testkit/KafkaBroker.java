@@ -37,6 +37,7 @@ public final class KafkaBroker {
     private final String clusterId;
     private String version;
     private Optional<ChildJvm> jvm = Optional.empty();
+    private volatile boolean isSuspended;
     private Optional<CdsArchive> archive = Optional.empty();
 
     KafkaBroker(ClusterSpec spec, int nodeId, Map<String, Integer> ports, Path directory, String clusterId) {
@@ -116,14 +117,20 @@ public final class KafkaBroker {
     /** Freezes the broker until {@link #resume}. The controller fences it, as it does one that is cut off. */
     public void suspend() {
         jvm.ifPresent(ChildJvm::suspend);
+        isSuspended = true;
     }
 
     public void resume() {
         jvm.ifPresent(ChildJvm::resume);
+        isSuspended = false;
     }
 
     public boolean isAlive() {
         return jvm.map(ChildJvm::isAlive).orElse(false);
+    }
+
+    public boolean isResponsive() {
+        return isAlive() && !isSuspended;
     }
 
     public int nodeId() {

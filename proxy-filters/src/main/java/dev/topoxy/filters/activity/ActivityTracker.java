@@ -11,6 +11,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.activity.ConnectionMeter.Reading;
 import dev.topoxy.filters.activity.MeasuredConnection.Owner;
 import dev.topoxy.filters.activity.ThreadWaits.Share;
+import dev.topoxy.filters.broker.BrokerTracker;
 import dev.topoxy.filters.traffic.Attribution;
 import dev.topoxy.filters.traffic.ClientRole;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public final class ActivityTracker implements Feature {
     private static final int SAMPLES_PER_BROKER = 12;
 
     /** Clients that need a broker try again after a second, and a failing attempt may take ten. */
-    private static final Duration UNREACHABLE = Duration.ofSeconds(15);
+    private static final Duration RECONNECT = Duration.ofSeconds(15);
 
     private static final Pattern PRODUCER = Pattern.compile("(-\\d{1,9}_\\d{1,9})?-producer$");
 
@@ -47,13 +48,14 @@ public final class ActivityTracker implements Feature {
     private record Measured(GroupWaits waits, List<List<BrokerTime>> samples) {}
 
     private final Attribution attribution;
+    private final BrokerTracker brokers;
+    private final SilentBrokers silentBrokers;
     private final LongSupplier nanoTime;
 
     /** As many as there are connections, whose share of the heap pays for them. */
     private final Map<ConnectionMeter, Owner> open = new ConcurrentHashMap<>();
 
     private final BoundedMap<ConnectionMeter, Lost> lost;
-    private final BoundedMap<Integer, Broker> unreachable;
     private final BoundedMap<String, Measured> groups;
     private long sampledAt;
 
@@ -62,13 +64,14 @@ public final class ActivityTracker implements Feature {
      *
      * @param telemetry the share for live metrics, of which this object fills a part
      */
-    public ActivityTracker(Attribution attribution, HeapShare telemetry, LongSupplier nanoTime) {
+    public ActivityTracker(Attribution attribution, BrokerTracker brokers, HeapShare telemetry, LongSupplier nanoTime) {
         this.attribution = attribution;
+        this.brokers = brokers;
         this.nanoTime = nanoTime;
+        silentBrokers = new SilentBrokers(brokers);
         HeapShare share = telemetry.part(HeapPart.ACTIVITY);
         groups = new BoundedMap<>(share);
         lost = new BoundedMap<>(share.part(HeapPart.LOST_CONNECTIONS));
-        unreachable = new BoundedMap<>(share, UNREACHABLE, nanoTime);
         sampledAt = nanoTime.getAsLong();
     }
 
@@ -83,11 +86,6 @@ public final class ActivityTracker implements Feature {
         return RequestObserver.Api.ALL.stream()
                 .<Observer>map(api -> api.observer(measured))
                 .toList();
-    }
-
-    @Override
-    public void connectFailed(Broker broker, String reason) {
-        unreachable.put(broker.id(), broker);
     }
 
     long nanoTime() {
@@ -111,18 +109,22 @@ public final class ActivityTracker implements Feature {
         long period = Math.max(1, now - sampledAt);
         sampledAt = now;
         Map<String, Sample> samples = new HashMap<>();
-        open.forEach((meter, owner) -> samples.computeIfAbsent(owner.groupId(), first -> new Sample())
-                .add(owner, meter.read(period, now), true));
+        open.forEach((meter, owner) -> {
+            Reading reading = meter.read(period, now);
+            samples.computeIfAbsent(owner.groupId(), first -> new Sample()).add(owner, reading, true);
+            silentBrokers.add(owner.broker(), owner.groupId(), reading);
+        });
+        silentBrokers.report();
         for (Map.Entry<ConnectionMeter, Lost> entry : lost.entries()) {
             Owner owner = entry.getValue().owner;
             Reading reading = entry.getKey().read(period, now);
-            if (owner.broker()
-                    .filter(broker -> unreachable.get(broker.id()) != null)
-                    .isPresent()) {
+            Optional<Duration> failed =
+                    owner.broker().flatMap(broker -> brokers.sinceLastFailure(owner.groupId(), broker.id()));
+            if (failed.filter(ago -> ago.compareTo(RECONNECT) <= 0).isPresent()) {
                 Wait wait = reading.hasFetched() ? Wait.FETCH : Wait.REQUEST;
                 samples.computeIfAbsent(owner.groupId(), first -> new Sample())
-                        .add(owner, new Reading(Map.of(wait, 100), 0, 0, Duration.ZERO, false), false);
-            } else if (now - entry.getValue().at > UNREACHABLE.toNanos()) {
+                        .add(owner, new Reading(Map.of(wait, 100), 0, 0, Duration.ZERO, false, false), false);
+            } else if (failed.isEmpty() && now - entry.getValue().at > RECONNECT.toNanos()) {
                 lost.remove(entry.getKey());
             }
         }

@@ -41,9 +41,15 @@ final class ConnectionMeter {
      * @param responseNanos the sum of the times that the measured responses were due
      * @param overdue for how long the oldest open request has been due
      * @param hasFetched whether the connection has had a fetch before that time, so that it covers all of it
+     * @param wasAnswered whether there was any response, even one that came before it was due
      */
     record Reading(
-            Map<Wait, Integer> percents, int responses, long responseNanos, Duration overdue, boolean hasFetched) {}
+            Map<Wait, Integer> percents,
+            int responses,
+            long responseNanos,
+            Duration overdue,
+            boolean hasFetched,
+            boolean wasAnswered) {}
 
     // The open requests, oldest first.
     private final RequestKind[] kinds = new RequestKind[MAX_OPEN];
@@ -65,6 +71,7 @@ final class ConnectionMeter {
     private long countedUntil;
     private int responses;
     private long responseNanos;
+    private boolean wasAnswered;
 
     ConnectionMeter(long now) {
         excusedUntil = now;
@@ -99,6 +106,7 @@ final class ConnectionMeter {
             return;
         }
         countUntil(now);
+        wasAnswered = true;
         long late = now - dueAt();
         if (late >= 0) {
             responses++;
@@ -150,11 +158,12 @@ final class ConnectionMeter {
             }
         }
         Duration overdue = Duration.ofNanos(open == 0 ? 0 : Math.max(0, now - dueAt()));
-        Reading reading = new Reading(percents, responses, responseNanos, overdue, hadFetchedAtReading);
+        Reading reading = new Reading(percents, responses, responseNanos, overdue, hadFetchedAtReading, wasAnswered);
         hadFetchedAtReading = hasFetched;
         Arrays.fill(nanos, 0);
         responses = 0;
         responseNanos = 0;
+        wasAnswered = false;
         return reading;
     }
 

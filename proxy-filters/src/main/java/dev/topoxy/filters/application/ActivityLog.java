@@ -8,6 +8,7 @@ import dev.topoxy.filters.activity.GroupWaits;
 import dev.topoxy.filters.activity.ThreadActivity;
 import dev.topoxy.filters.activity.ThreadActivity.Span;
 import dev.topoxy.filters.activity.ThreadWaits.Verdict;
+import dev.topoxy.filters.broker.Outage;
 import dev.topoxy.filters.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
@@ -82,11 +84,23 @@ public final class ActivityLog {
                 .limit(MAX_ENDED_THREADS)
                 .forEach(threads::add);
         threads.sort(BY_NAME);
-        GroupActivity activity = new GroupActivity(threads, isMeasured ? waits.brokers() : List.of());
-        if (threads.isEmpty() || !log.tryPut(name, activity)) {
+        GroupActivity activity =
+                new GroupActivity(threads, isMeasured ? waits.brokers() : List.of(), lastOutage(application));
+        if ((threads.isEmpty() && activity.lastOutage().isEmpty()) || !log.tryPut(name, activity)) {
             log.remove(name);
         }
         return activity;
+    }
+
+    private Optional<Span> lastOutage(Application application) {
+        Instant now = application.time();
+        return application.obstacles().outages().stream()
+                .filter(outage -> !outage.down())
+                .max(Comparator.comparing(Outage::last))
+                .map(outage -> new Span(
+                        outage.since(), outage.last(), Activity.WAITING_FOR_BROKER, OptionalInt.of(outage.broker())))
+                .or(of(application.name())::lastOutage)
+                .filter(span -> span.to().isAfter(now.minus(KEPT)));
     }
 
     private static boolean hasMissedAnUpdate(GroupActivity last, Instant now) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,8 @@ import java.util.stream.Collectors;
  * Follows the outages of one cluster's brokers, and the stalls of this proxy. Thread-safe; no method blocks.
  *
  * <ol>
- *   <li>A broker is unreachable from a failed attempt to connect, until one succeeds or the attempts end.
+ *   <li>A broker is unreachable from a failed attempt to reach it, until it responds or the attempts end. A request that it
+ *       does not answer is such an attempt, too.
  *   <li>It is down if the cluster does not list it, although it is unreachable or has replicas, until it is listed again.
  * </ol>
  */
@@ -50,8 +52,16 @@ public final class BrokerTracker implements Feature {
     private final Map<Integer, Broker> known = new HashMap<>();
     private final Map<Integer, Outage> outages = new TreeMap<>();
 
-    private Set<Integer> listed = Set.of();
     private Optional<Instant> lastReturn = Optional.empty();
+
+    /**
+     * Since when all attempts have failed, so that nobody refers clients to their leaders and coordinators. In such a
+     * blackout, each client tries the brokers in turn, or only its bootstrap address (KIP-899).
+     */
+    private Optional<Instant> blackoutSince = Optional.empty();
+
+    /** The brokers to which a connection has ended since any broker last responded to a new one, or with metadata. */
+    private final Set<Broker> disconnected = new HashSet<>();
 
     /** The outages of brokers that are not down, for observers that take no lock. */
     private volatile Set<Integer> unreachable = Set.of();
@@ -71,14 +81,30 @@ public final class BrokerTracker implements Feature {
     /** A connection only gets observers after the broker has responded to its client. */
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        connection.broker().ifPresent(this::connected);
+        connection.broker().ifPresentOrElse(this::responded, this::endBlackout);
         Attribution.Link client = traffic.attribution().of(connection);
-        List<Observer> observers = new ArrayList<>(List.of(new MetadataObserver(this)));
-        ReferralObserver.Fields.ALL.forEach(fields -> observers.add(new ReferralObserver(fields, this, client)));
+        List<Observer> observers = new ArrayList<>(List.of(new MetadataObserver(this, connection)));
+        ReferralObserver.Fields.ALL.forEach(
+                fields -> observers.add(new ReferralObserver(fields, this, connection, client)));
         return observers;
     }
 
-    private synchronized void connected(Broker broker) {
+    private synchronized void endBlackout() {
+        if (blackoutSince.isPresent() && outages.isEmpty()) {
+            // This proxy has started during the blackout, so it has known no broker.
+            lastReturn = Optional.of(clock.instant());
+        }
+        blackoutSince = Optional.empty();
+        disconnected.clear();
+    }
+
+    synchronized void disconnected(Broker broker) {
+        disconnected.add(broker);
+    }
+
+    /** Notes that a broker can be reached. */
+    public synchronized void responded(Broker broker) {
+        endBlackout();
         known.put(broker.id(), broker);
         if (unreachable.contains(broker.id())) {
             end(broker.id());
@@ -87,19 +113,30 @@ public final class BrokerTracker implements Feature {
     }
 
     @Override
-    public synchronized void connectFailed(Broker broker, String reason) {
+    public void connectFailed(Broker broker, String reason) {
+        attemptFailed(Optional.of(broker).filter(node -> node.id() != Broker.BOOTSTRAP), reason);
+    }
+
+    /**
+     * Notes that a broker was not reached.
+     *
+     * @param broker empty for the bootstrap address
+     */
+    public synchronized void attemptFailed(Optional<Broker> broker, String reason) {
         Instant now = clock.instant();
-        if (broker.id() == Broker.BOOTSTRAP) {
-            // A client that reaches no broker goes back to its bootstrap address (KIP-899).
-            outages.replaceAll((id, outage) -> outage.seenAt(now));
-            return;
-        }
+        blackoutSince = blackoutSince.or(() -> Optional.of(now));
+        outages.replaceAll((id, outage) -> isPartOfBlackout(outage) ? outage.seenAt(now) : outage);
+        // A client that has lost all its brokers at once may only try its bootstrap address.
+        broker.map(Set::of).orElse(disconnected).forEach(each -> markUnreachable(each, reason, now));
+        publish();
+    }
+
+    private void markUnreachable(Broker broker, String reason, Instant now) {
         Optional<Outage> before = Optional.ofNullable(outages.get(broker.id()))
                 .filter(outage -> outage.down() || isWithin(RETRY, outage.last(), now));
         boolean down = before.filter(Outage::down).isPresent();
         Instant since = before.map(Outage::since).orElse(now);
         outages.put(broker.id(), new Outage(broker.id(), broker.address().toString(), down, reason, since, now));
-        publish();
     }
 
     @Override
@@ -117,7 +154,7 @@ public final class BrokerTracker implements Feature {
             // The broker that has responded is still starting.
             return;
         }
-        listed = running;
+        endBlackout();
         Instant now = clock.instant();
         for (int broker : offline) {
             if (!running.contains(broker)) {
@@ -157,8 +194,8 @@ public final class BrokerTracker implements Feature {
         return !unreachable.isEmpty();
     }
 
-    /** Notes that a client of an application was told to use a broker. */
-    void referred(String groupId, int broker) {
+    /** Notes that a client of an application was told to use a broker, or waits for it. */
+    public void referred(String groupId, int broker) {
         if (unreachable.contains(broker)) {
             referrals.tryPutQuietly(new Referral(groupId, broker), clock.instant());
         }
@@ -167,6 +204,18 @@ public final class BrokerTracker implements Feature {
     /** Returns whether the cluster misses a broker, as far as this proxy knows. */
     public synchronized boolean hasDown() {
         return outages.values().stream().anyMatch(Outage::down);
+    }
+
+    /** Returns how long ago the last attempt has failed, if a broker is unreachable and an application needs it. */
+    public Optional<Duration> sinceLastFailure(String groupId, int broker) {
+        if (!unreachable.contains(broker)) {
+            return Optional.empty();
+        }
+        return obstacles(groupId).stream()
+                .flatMap(obstacles -> obstacles.outages().stream())
+                .filter(outage -> outage.broker() == broker)
+                .findFirst()
+                .map(outage -> Duration.between(outage.last(), clock.instant()));
     }
 
     /** Returns what keeps an application from its brokers at this proxy, or empty if there has been nothing. */
@@ -184,11 +233,17 @@ public final class BrokerTracker implements Feature {
         }
     }
 
-    /** If no broker is left to refer clients, the outage hits each application that was running. */
+    /** A blackout hits each application that ran until it began. */
     private boolean needs(String groupId, Instant active, Outage outage) {
         Instant referred = referrals.get(new Referral(groupId, outage.broker()));
         return (referred != null && isWithin(RETRY, referred, outage.last()))
-                || (unreachable.containsAll(listed) && isWithin(RETRY, active, outage.since()));
+                || (isPartOfBlackout(outage)
+                        && isWithin(RETRY, active, blackoutSince.orElseThrow())
+                        && !active.isAfter(outage.since()));
+    }
+
+    private boolean isPartOfBlackout(Outage outage) {
+        return blackoutSince.filter(start -> !outage.since().isBefore(start)).isPresent();
     }
 
     private static boolean isWithin(Duration limit, Instant earlier, Instant later) {

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.broker;
 
+import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
@@ -8,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Reads which brokers the cluster lists, and which ones hold offline replicas. */
+/** Reads which brokers the cluster lists, and which ones hold offline replicas. Also reports the end of its connection. */
 final class MetadataObserver implements FieldObserver {
 
     private static final Field BROKERS = Field.inResponse(ApiKeys.METADATA, "brokers");
@@ -17,14 +18,16 @@ final class MetadataObserver implements FieldObserver {
     private static final FieldSelection FIELDS = FieldSelection.of(BROKERS, NODE_ID, OFFLINE);
 
     private final BrokerTracker tracker;
+    private final ClientConnection connection;
 
     /** Only filled during a response, because there is an observer for each connection. */
     private Set<Integer> listed = Set.of();
 
     private Set<Integer> offline = Set.of();
 
-    MetadataObserver(BrokerTracker tracker) {
+    MetadataObserver(BrokerTracker tracker, ClientConnection connection) {
         this.tracker = tracker;
+        this.connection = connection;
     }
 
     @Override
@@ -52,5 +55,10 @@ final class MetadataObserver implements FieldObserver {
         tracker.listed(listed, offline);
         listed = Set.of();
         offline = Set.of();
+    }
+
+    @Override
+    public void connectionClosed() {
+        connection.broker().ifPresent(tracker::disconnected);
     }
 }

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -25,12 +24,10 @@ public record Obstacles(List<Outage> outages, Optional<Instant> lastReturn, Stal
 
     /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static Obstacles of(List<Obstacles> parts) {
-        Comparator<Outage> byTime = Comparator.comparing(Outage::last).thenComparing(Outage::toString);
         return new Obstacles(
                 List.copyOf(parts.stream()
                         .flatMap(part -> part.outages.stream())
-                        .collect(Collectors.toMap(
-                                Outage::broker, outage -> outage, BinaryOperator.maxBy(byTime), TreeMap::new))
+                        .collect(Collectors.toMap(Outage::broker, outage -> outage, Outage::merge, TreeMap::new))
                         .values()),
                 parts.stream().flatMap(part -> part.lastReturn.stream()).max(Comparator.naturalOrder()),
                 parts.stream()

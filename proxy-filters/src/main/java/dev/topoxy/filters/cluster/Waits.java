@@ -30,8 +30,8 @@ final class Waits implements WaitSource {
     private final Shared<Obstacles> obstaclesElsewhere;
 
     Waits(ModelSetup setup, Traffic traffic, Fleet fleet, Checkpoints checkpoints, ModelClock clock) {
-        activity = new ActivityTracker(traffic.attribution(), setup.telemetryShare(), clock::nanoTime);
         brokers = new BrokerTracker(traffic, setup.groupsShare().part(HeapPart.TRAFFIC), clock);
+        activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);
         // These only go with the summaries that the traffic of a group causes anyway.
         waitsElsewhere = fleet.share("waits", GroupWaits.class, new Shared.Source<>(Set::of, activity::waits));

@@ -101,12 +101,15 @@ final class Advice {
                                                 .toSeconds()));
     }
 
-    /** Returns why members may have stopped sending heartbeats. */
-    static String forSilent(Application application, Predicate<String> members) {
-        return isConnected(application, members)
-                ? "It is still connected, so its process hangs, or its host or network is down. If you can take a thread"
-                        + " dump, it shows where it hangs."
-                : "It was stopped, has crashed or is cut off. The end of its log says which.";
+    /** Returns why members may have stopped sending heartbeats at some time. */
+    static String forSilent(Application application, Predicate<String> members, Instant since) {
+        return BrokerWait.ofMembers(application, members, since)
+                .map(BrokerWait::advice)
+                .orElse(
+                        isConnected(application, members)
+                                ? "It is still connected, so its process hangs, or its host or network is down. If you can take a thread"
+                                        + " dump, it shows where it hangs."
+                                : "It was stopped, has crashed or is cut off. The end of its log says which.");
     }
 
     /** Returns whether a present or former member still has a connection. */

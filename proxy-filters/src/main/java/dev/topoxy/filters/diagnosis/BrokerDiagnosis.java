@@ -70,7 +70,7 @@ final class BrokerDiagnosis {
         String attempt = outages.stream()
                 .filter(outage -> !outage.error().isEmpty())
                 .max(Comparator.comparing(Outage::last))
-                .map(outage -> "Topoxy's last attempt to connect has failed: " + outage.error() + ". ")
+                .map(outage -> "Topoxy's last attempt to get through has failed: " + outage.error() + ". ")
                 .orElse("");
         String effects =
                 errors.stream().map(error -> error.title() + ". ").distinct().collect(Collectors.joining());

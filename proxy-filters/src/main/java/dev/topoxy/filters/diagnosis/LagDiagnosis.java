@@ -141,7 +141,7 @@ final class LagDiagnosis {
                                                         .toList())
                                                 + ". "
                                         : "")
-                                + Advice.forSilent(application, missed::containsKey)
+                                + Advice.forSilent(application, missed::containsKey, since)
                                 + " The others take over after session.timeout.ms, or when you remove its members from the group.",
                         since)
                 .inTopic(first.topic())

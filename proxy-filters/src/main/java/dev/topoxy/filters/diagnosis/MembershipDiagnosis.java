@@ -98,16 +98,20 @@ final class MembershipDiagnosis {
 
     /** A replacement may join before the broker removes the silent member. */
     private int joinedShortlyBefore(Rebalance removal) {
-        Instant silentSince = removal.interruptions().stream()
-                .map(Interruption::from)
-                .min(Comparator.naturalOrder())
-                .orElse(removal.time().minus(Patience.RESTART.duration()));
+        Instant silentSince = silentSince(removal);
         return application.membership().rebalances().stream()
                 .filter(rebalance -> rebalance.cause() == Cause.JOINED
                         && rebalance.number() < removal.number()
                         && rebalance.time().isAfter(silentSince))
                 .mapToInt(rebalance -> rebalance.members().size())
                 .sum();
+    }
+
+    private static Instant silentSince(Rebalance removal) {
+        return removal.interruptions().stream()
+                .map(Interruption::from)
+                .min(Comparator.naturalOrder())
+                .orElse(removal.time().minus(Patience.RESTART.duration()));
     }
 
     private void report(Rebalance removal) {
@@ -140,7 +144,8 @@ final class MembershipDiagnosis {
                                 + HumanReadable.plural(removal.members().size(), "thread") + " of "
                                 + HumanReadable.names(removal.instances()) + " because heartbeats were missing."
                                 + effect
-                                + " " + Advice.forSilent(application, removal.members()::contains),
+                                + " "
+                                + Advice.forSilent(application, removal.members()::contains, silentSince(removal)),
                         removal.time())
                 .atMember(removal.members().stream().findFirst()));
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds applications without members. That is a problem if records wait for them. One whose process still runs has not
- * stopped: it is still blocked.
+ * stopped: it is still blocked. Nor is one known to have stopped that waits for a broker.
  */
 final class StopDiagnosis {
 
@@ -63,10 +63,21 @@ final class StopDiagnosis {
         }
         StopDiagnosis diagnosis = new StopDiagnosis(application);
         return diagnosis.lastSignOfLife().filter(diagnosis::hangs).isEmpty()
+                && brokerWait(application).isEmpty()
                 && Stream.concat(
                                 diagnosis.lastSignOfLife().stream(),
                                 application.offsets().partitions().stream().map(PartitionOffsets::readAt))
                         .allMatch(diagnosis::isLongAgo);
+    }
+
+    /** Returns the wait for a broker that explains why an application has no live member. */
+    static Optional<BrokerWait> brokerWait(Application application) {
+        StopDiagnosis diagnosis = new StopDiagnosis(application);
+        return diagnosis.lastSignOfLife().flatMap(diagnosis::brokerWait);
+    }
+
+    private Optional<BrokerWait> brokerWait(Instant since) {
+        return hasLeft() ? Optional.empty() : BrokerWait.of(application, since);
     }
 
     private static boolean mayRun(Application application) {
@@ -131,7 +142,10 @@ final class StopDiagnosis {
     }
 
     private Optional<Problem> find(Instant since) {
-        if (hangs(since)) {
+        Optional<BrokerWait> wait = brokerWait(since);
+        if (wait.isPresent()) {
+            return wait.filter(any -> isLongAgo(since)).map(known -> cutOff(known, since));
+        } else if (hangs(since)) {
             return isLongAgo(since) || wasBlockedAt(application.time()) ? Optional.of(hang(since)) : Optional.empty();
         } else if (!isLongAgo(since) || isRegularPause(since)) {
             return Optional.empty();
@@ -147,7 +161,19 @@ final class StopDiagnosis {
         return waiting().map(records -> withAdvice(Problem.of(Kind.STOPPED, "", title, records + oldest, since)));
     }
 
+    /** {@link BrokerDiagnosis} replaces this problem if it knows what is wrong with the broker. */
+    private Problem cutOff(BrokerWait wait, Instant since) {
+        return Problem.of(
+                Kind.BROKER_UNAVAILABLE,
+                "",
+                "The application " + (wait.isOver() ? "was" : "is") + " cut off from " + wait.broker(),
+                "No heartbeat or commit has got through for "
+                        + HumanReadable.duration(Duration.between(since, application.time())) + ". " + wait.advice(),
+                since);
+    }
+
     private Problem withAdvice(Problem stopped) {
+        String causes = Advice.forSilent(application, member -> true, stopped.since());
         if (offsets.usualPause().isPresent() && !wasKilled()) {
             return stopped.adding("It usually returns after "
                     + HumanReadable.duration(offsets.usualPause().get()) + ". Check what starts it.");
@@ -155,7 +181,7 @@ final class StopDiagnosis {
             return stopped.adding((offsets.lastFetchWithoutMember().isPresent()
                             ? "Its consumers no longer fetch. "
                             : "No instance sends heartbeats. ")
-                    + Advice.forSilent(application, member -> true));
+                    + causes);
         }
         // A client that hangs does not connect again after a restart of its proxy.
         String mayHang = lastSignOfLife().filter(this::wasBlockedAt).isPresent()
@@ -170,7 +196,7 @@ final class StopDiagnosis {
                         + (hasLeft()
                                 ? " was the last to leave the group. Unless it was stopped, its log has an exception. "
                                         + Advice.EXCEPTIONS
-                                : " was the last to send a heartbeat. " + Advice.forSilent(application, member -> true))
+                                : " was the last to send a heartbeat. " + causes)
                         + mayHang);
     }
 

@@ -36,10 +36,12 @@ public final class UnknownStatus {
         if (application.hasLiveReaders()) {
             return Optional.empty();
         }
-        return Optional.of(
-                application.membership().members().isEmpty()
-                        ? "No member is known to run."
-                        : "All members are silent.");
+        String silence =
+                application.membership().members().isEmpty() ? "No member is known to run." : "All members are silent.";
+        return Optional.of(silence
+                + StopDiagnosis.brokerWait(application)
+                        .map(wait -> " " + wait.advice())
+                        .orElse(""));
     }
 
     private static Optional<String> notCurrent(GroupOffsets offsets) {

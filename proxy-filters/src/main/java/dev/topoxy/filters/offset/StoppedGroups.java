@@ -27,7 +27,7 @@ public final class StoppedGroups {
     /** The number of groups that one proxy looks for. */
     public static final int MAX_GROUPS = 2_000;
 
-    /** Ten minutes of rounds. */
+    /** Ten minutes of rounds. An outage of the brokers does not count. */
     private static final int MAX_ATTEMPTS = 120;
 
     /** How this proxy knows of a group. */
@@ -41,7 +41,11 @@ public final class StoppedGroups {
         /** It has used a proxy, and may never have committed. */
         SEEN,
         /** The brokers list it. It may never have used a proxy, so it only counts if records have waited since before the start. */
-        BROKERS
+        BROKERS;
+
+        boolean isCheckpoint() {
+            return this != SEEN && this != BROKERS;
+        }
     }
 
     /**
@@ -92,13 +96,16 @@ public final class StoppedGroups {
             Candidate candidate = pending.remove(id);
             if (candidate != null && !runs) {
                 stopped.put(id, candidate);
+            } else if (candidate != null && candidate.source.isCheckpoint() && tracker.get(id) == null) {
+                // Brokers that have restarted list a dead member for another session.
+                pending.put(id, candidate);
             }
         });
         commits.keySet().retainAll(stopped.keySet());
         Map<String, List<Arrival>> waiting = askForWaitingRecords(brokers, commits);
         stopped.forEach((id, candidate) ->
                 follow(id, candidate, commits.getOrDefault(id, Map.of()), waiting.getOrDefault(id, List.of())));
-        if (++attempts >= MAX_ATTEMPTS) {
+        if (brokers.whyUnavailable().isEmpty() && ++attempts >= MAX_ATTEMPTS) {
             pending.clear();
             listing = null;
         }
@@ -145,8 +152,7 @@ public final class StoppedGroups {
 
     private void dropWithoutOffsets(String id) {
         Candidate gone = pending.remove(id);
-        boolean hadOffsets = gone != null && gone.source != Source.SEEN && gone.source != Source.BROKERS;
-        if (hadOffsets && tracker.get(id) == null) {
+        if (gone != null && gone.source.isCheckpoint() && tracker.get(id) == null) {
             tracker.deleted(id);
         }
     }

@@ -14,6 +14,7 @@ import dev.topoxy.filters.traffic.Traffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -99,6 +100,49 @@ class BrokerTrackerTest {
 
         join("shop");
         assertThat(obstacles("shop").outages()).isEmpty();
+    }
+
+    @Test
+    void an_outage_of_all_brokers_goes_on_while_clients_try_one_after_the_other() {
+        metadata(shop, List.of(1, 2, 3, 4, 5), 1);
+        for (int broker = 1; broker <= 4; broker++) {
+            pass(40);
+            refuse(broker);
+        }
+
+        assertThat(obstacles("shop").outages()).extracting(Outage::broker).containsExactly(1, 2, 3, 4);
+    }
+
+    @Test
+    void a_lost_broker_is_unreachable_if_clients_only_try_their_bootstrap_address() {
+        metadata(shop, List.of(1), 1);
+        refuse(Broker.BOOTSTRAP);
+        assertThat(obstacles("shop").outages()).isEmpty();
+
+        shop.disconnect();
+        refuse(Broker.BOOTSTRAP);
+        assertThat(obstacles("shop").outages()).extracting(Outage::address).containsExactly("kafka-1:9092");
+    }
+
+    @Test
+    void an_application_that_gets_responses_does_not_suffer_from_the_failed_attempts_of_another() {
+        metadata(shop, List.of(1, 2), 1);
+        metadata(billing, List.of(1, 2), 2);
+        refuse(2);
+        pass(1);
+        shop.pass(new FetchRequestData(), TrafficScene.fetched("orders", 5, Errors.NONE));
+
+        assertThat(obstacles("shop").outages()).isEmpty();
+        assertThat(obstacles("billing").outages()).hasSize(1);
+    }
+
+    @Test
+    void brokers_have_returned_when_the_bootstrap_address_responds_again() {
+        refuse(Broker.BOOTSTRAP);
+        pass(300);
+        join("shop");
+
+        assertThat(obstacles("billing").lastReturn()).contains(time.instant());
     }
 
     @Test

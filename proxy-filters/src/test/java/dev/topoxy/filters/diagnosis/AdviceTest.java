@@ -75,7 +75,7 @@ class AdviceTest {
                         Optional.empty()))
                 .reported(Optional.of(new ApplicationMetrics(
                         reports, List.of(), List.of(), List.of(), List.of(), List.of(), List.of())))
-                .activity(new GroupActivity(threads, List.of()));
+                .activity(new GroupActivity(threads, List.of(), Optional.empty()));
     }
 
     private static PartitionOffsets.Builder partition(int number, PartitionState state) {
@@ -140,6 +140,16 @@ class AdviceTest {
                 .allSatisfy(text -> assertThat(text)
                         .contains("StreamThread-1 of shop-0 has spent most of the time", words)
                         .doesNotContainIgnoringCase("thread dump", "speed", "add threads", "raise the timeout"));
+    }
+
+    @Test
+    void a_silent_member_is_only_said_to_hang_if_it_has_not_waited_for_a_broker_meanwhile() {
+        thread(1, Activity.WAITING_FOR_BROKER);
+        thread(2, Activity.WAITING_FOR_BROKER, Activity.UNKNOWN, Activity.UNKNOWN);
+        Application shop = shop().build();
+
+        assertThat(Advice.forSilent(shop, "m1"::equals, NOW.minus(WAITED))).contains("waiting for broker 2");
+        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED))).contains("its process hangs");
     }
 
     @Test

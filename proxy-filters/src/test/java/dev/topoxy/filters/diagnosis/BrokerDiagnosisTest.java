@@ -130,8 +130,8 @@ class BrokerDiagnosisTest {
                 List.of(new ThreadActivity("shop", "StreamThread-1", Optional.empty(), true, List.of(span))),
                 List.of(
                         new BrokerTime(1, "kafka-1:9092", 100, Duration.ofMillis(4), Duration.ZERO),
-                        new BrokerTime(
-                                2, "kafka-2:9092", 30, Duration.ofMillis(usual), Duration.ofMillis(oldestOpen))));
+                        new BrokerTime(2, "kafka-2:9092", 30, Duration.ofMillis(usual), Duration.ofMillis(oldestOpen))),
+                Optional.empty());
     }
 
     private void stall(int count, int totalSeconds, int longestSeconds) {

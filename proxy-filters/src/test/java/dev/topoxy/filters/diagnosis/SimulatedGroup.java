@@ -208,7 +208,7 @@ public final class SimulatedGroup {
                 Ledger.EMPTY,
                 memberLog.of(name),
                 TopicUse.NONE,
-                new GroupActivity(connected, List.of()),
+                new GroupActivity(connected, List.of(), Optional.empty()),
                 Restores.NONE,
                 new GroupErrors(
                         List.of(),

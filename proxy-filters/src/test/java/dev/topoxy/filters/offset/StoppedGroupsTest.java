@@ -90,7 +90,7 @@ class StoppedGroupsTest {
     void brokers_that_are_down_at_first_are_asked_again() {
         world.whyUnavailable = Optional.of("No connection.");
         stopAndRestartProxy();
-        world.run(180);
+        world.run(900);
         world.whyUnavailable = Optional.empty();
         world.run(15);
         assertThat(world.shop().lag()).hasValue(0);

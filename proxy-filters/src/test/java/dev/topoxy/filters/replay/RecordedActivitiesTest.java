@@ -26,6 +26,7 @@ class RecordedActivitiesTest {
         "blocked-processor, 200, PROCESSING",
         "slow-broker-a, 180, WAITING_FOR_BROKER",
         "slow-broker-b, 180, WAITING_FOR_BROKER",
+        "lost-coordinator, 160, WAITING_FOR_BROKER",
         "quota, 180, THROTTLED",
         "throttled-transactional, 180, THROTTLED",
         "restore-2.8, 160, RESTORING",

@@ -140,6 +140,7 @@ final class Replay {
             }
         }
         for (long at = LOOK_INTERVAL; at < recording.length(); at += LOOK_INTERVAL) {
+            steps.add(new Step(at, () -> clients.checkFirstResponses(now())));
             steps.add(new Step(at, this::look));
         }
         // A verdict that is late by less than the interval is late, too.

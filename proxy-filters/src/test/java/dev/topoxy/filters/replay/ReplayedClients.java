@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplayedClients {
 
-    /** The relay takes a broker for unreachable if a client has waited this long in vain, in milliseconds. */
+    /** The relay takes a broker for unreachable each time a client has waited this long in vain, in milliseconds. */
     private static final long NO_RESPONSE = 5_000;
 
     private record ClientKey(int instance, String clientId) {}
@@ -70,6 +70,11 @@ final class ReplayedClients {
             socket.close(closed);
             sockets.remove(event.connection());
         }
+    }
+
+    /** Does what the relay does for connections on which the broker has not responded yet. */
+    void checkFirstResponses(long now) {
+        sockets.values().forEach(socket -> socket.checkFirstResponse(now));
     }
 
     void proxyStarted(ReplayedProxy proxy) {
@@ -112,9 +117,11 @@ final class ReplayedClients {
         private ReplayedProxy.@Nullable Link link;
         private boolean fetchFailed;
         private boolean isAnswered;
+        private long responseDueAt;
 
         Socket(Opened opened) {
             this.opened = opened;
+            responseDueAt = opened.at() + NO_RESPONSE;
             client = new ClientKey(
                     opened.instance(),
                     tape.tripsOn(opened.connection()).stream()
@@ -160,10 +167,17 @@ final class ReplayedClients {
 
         void close(Closed closed) {
             if (link != null) {
-                if (!isAnswered && (!closed.byClient() || closed.at() - opened.at() >= NO_RESPONSE)) {
-                    link.refuse();
+                if (!isAnswered && !closed.byClient()) {
+                    link.refuse("Connection refused");
                 }
                 link.close();
+            }
+        }
+
+        void checkFirstResponse(long now) {
+            if (!isAnswered && link != null && now >= responseDueAt) {
+                responseDueAt += NO_RESPONSE;
+                link.refuse("there was no response");
             }
         }
 

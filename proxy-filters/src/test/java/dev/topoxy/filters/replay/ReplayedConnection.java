@@ -150,9 +150,9 @@ final class ReplayedConnection implements ClientConnection {
         }
     }
 
-    /** Ends a connection for which the proxy could not connect to the broker. */
-    void refuse() {
-        model.connectFailed(broker.orElse(TestConnection.brokerWithId(Broker.BOOTSTRAP)), "Connection refused");
+    /** Reports that the proxy could not connect to the broker, or has got no response. */
+    void refuse(String reason) {
+        model.connectFailed(broker.orElse(TestConnection.brokerWithId(Broker.BOOTSTRAP)), reason);
     }
 
     void close() {

@@ -184,8 +184,8 @@ final class ReplayedProxy {
             response(trip);
         }
 
-        void refuse() {
-            whenRunning(connection::refuse);
+        void refuse(String reason) {
+            whenRunning(() -> connection.refuse(reason));
         }
 
         void close() {

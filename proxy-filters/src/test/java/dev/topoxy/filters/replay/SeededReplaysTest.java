@@ -53,27 +53,42 @@ class SeededReplaysTest {
             entry("processor-throws", Set.of(WRONG_WORDS)),
             // The restore consumer hangs before its proxy knows its application, or does not connect again.
             entry("restore-stuck", Set.of(NOT_NAMED)),
+            // The client's question for its coordinator and its attempt to connect may pass different gateways. A proxy
+            // that has just started knows no idle group. The status is unknown then.
+            entry("idle-lost-coordinator", Set.of(NOT_NAMED, ENDED_BY_RESTART, NO_ANSWER)),
+            // A proxy that has started after the last rebalance does not know the subscriptions.
+            entry("js-shared-group", Set.of(WRONG_WORDS)),
             // The last summary of the job arrives a few seconds after the recording expects its stop.
             entry("batch-job", Set.of(WRONG_FIGURE)));
 
-    /** The same for single plans among the first thousand, by recording and seed. */
+    /** The same for single plans, by recording and seed. They were found in runs of a thousand seeds. */
     private static final Map<String, Set<Violation.Type>> RARE_GAPS = Map.ofEntries(
             // Without the right to query, a partition is exported twice or not at all after a restart of a proxy.
             entry("job-returns 774", Set.of(NOT_EXPORTED_ONCE)),
             entry("markers-after-stop 416", Set.of(NOT_EXPORTED_ONCE)),
             entry("processor-throws 570", Set.of(NOT_EXPORTED_ONCE, WRONG_WORDS)),
             entry("restore-3.9 957", Set.of(NOT_EXPORTED_ONCE)),
+            entry("closed-a 270", Set.of(NOT_EXPORTED_ONCE)),
+            // A restarted proxy only knows the global table of an instance that has not joined since.
+            entry("global-probed 157", Set.of(NOT_EXPORTED_ONCE)),
             // A restarted proxy says less or says it late.
             entry("blocked-processor 374", Set.of(WRONG_WORDS)),
             entry("long-transaction-timeout 167", Set.of(ENDED_BY_RESTART, NO_ANSWER)),
             entry("rdkafka-hangs 949", Set.of(NO_ANSWER, WRONG_CAUSE, NOT_NAMED)),
             entry("seeks-back 716", Set.of(NOT_NAMED)),
+            entry("reset-tool 880", Set.of(NOT_NAMED)),
             // After a restart of a gateway, the viewer reports a loop that goes on as a new one.
             entry("poison-with-sidecar 320", Set.of(NAMED_TWICE, WRONG_WORDS)),
-            // These two say something wrong. After a restart of its sidecar, the viewer calls a restore stuck for 16 s.
+            // The rest say something wrong. After a restart of its sidecar, the viewer calls a restore stuck for 16 s.
             entry("restore-2.8 708", Set.of(FALSE_ALARM)),
             // The end of a changelog that a gateway has held back for 52 s is taken for a loss.
-            entry("oversized-result 436", Set.of(WRONG_CAUSE)));
+            entry("oversized-result 436", Set.of(WRONG_CAUSE)),
+            // A gateway that has started during an outage cannot tell whose attempts fail, and says "stopped".
+            entry("lost-cluster 966", Set.of(WRONG_CAUSE)),
+            // So does one that has seen neither the fetches of the member nor its question for the coordinator.
+            entry("idle-lost-coordinator 556", Set.of(WRONG_CAUSE, NOT_NAMED)),
+            // No client shows a gateway that has started during an outage that the brokers are back.
+            entry("killed-in-outage 434", Set.of(WRONG_CAUSE, NOT_NAMED, NOT_EXPORTED_ONCE)));
 
     /**
      * Only its open connection shows that a client without a member still hangs. After a restart or a pause of a proxy, it
@@ -108,6 +123,16 @@ class SeededReplaysTest {
                 .sorted(Comparator.comparing(seed -> Plan.recordingOf(seed, names)))
                 .map(seed -> start(seed, names))
                 .toList();
+    }
+
+    /** Each new recording deals the seeds differently, so these plans are played by name. */
+    @TestFactory
+    Stream<DynamicTest> a_rare_gap_does_not_grow() {
+        return RARE_GAPS.keySet().stream().filter(Selection::includes).sorted().map(plan -> {
+            String name = plan.split(" ", 2)[0];
+            long seed = Long.parseLong(plan.split(" ", 2)[1]);
+            return Selection.test(plan, name, tape -> Plan.random(tape, seed), replay -> check(name, replay));
+        });
     }
 
     /** Starts a replay, and returns the test that waits for it. */

@@ -67,6 +67,10 @@ public final class RelayedConnection extends TestConnection {
         };
     }
 
+    public void disconnect() {
+        observers.connectionClosed();
+    }
+
     public void failLogin(String claimedUser) {
         observers.loginFailed(Optional.of(claimedUser), Errors.SASL_AUTHENTICATION_FAILED, "Invalid password");
     }

@@ -15,9 +15,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.activity.ActivityTracker;
+import dev.topoxy.filters.broker.BrokerTracker;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.TrafficScene;
 import dev.topoxy.filters.testkit.TrafficScene.Instance;
+import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.filters.traffic.TopicUse.Kind;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
@@ -156,7 +158,9 @@ class TrafficTest {
         describe(shop.admin, "totals", partitions);
         scene.start("shop").join().write("elsewhere", MESSAGE_TOO_LARGE);
         RelayedConnection stranger = scene.connect("rdkafka", "bob", HOST);
-        var activity = new ActivityTracker(scene.traffic.attribution(), HeapShare.unlimited(), System::nanoTime);
+        var brokers = new BrokerTracker(scene.traffic, HeapShare.unlimited(), new VirtualTime(scene.instant()));
+        var activity =
+                new ActivityTracker(scene.traffic.attribution(), brokers, HeapShare.unlimited(), System::nanoTime);
         scene.alsoObserveWith(activity);
         TrafficScene.Instance measured = scene.start("shop").join();
         Runnable[] exchanges = {
