@@ -102,6 +102,11 @@ public final class Diagnosis {
                 : offsets.isKeepingUp(application.time());
     }
 
+    /** Returns whether a wait for a broker may be the only reason why an application has no live member. */
+    public static boolean mayBeCutOff(Application application) {
+        return StopDiagnosis.brokerWait(application).isPresent();
+    }
+
     /** Returns whether there is evidence that no instance has run for about a minute. */
     public static boolean isStopped(Application application) {
         return application

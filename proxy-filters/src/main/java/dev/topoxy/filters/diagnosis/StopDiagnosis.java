@@ -73,7 +73,7 @@ final class StopDiagnosis {
     /** Returns the wait for a broker that explains why an application has no live member. */
     static Optional<BrokerWait> brokerWait(Application application) {
         StopDiagnosis diagnosis = new StopDiagnosis(application);
-        return diagnosis.lastSignOfLife().flatMap(diagnosis::brokerWait);
+        return diagnosis.lastSignOfLife().or(diagnosis::waitingSince).flatMap(diagnosis::brokerWait);
     }
 
     private Optional<BrokerWait> brokerWait(Instant since) {

@@ -4,6 +4,7 @@ import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.HumanReadable;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.Patience;
+import dev.topoxy.filters.diagnosis.Diagnosis;
 import dev.topoxy.filters.diagnosis.ShellCommand;
 import dev.topoxy.filters.discovery.DiscoveredGroup;
 import dev.topoxy.filters.group.Rebalance;
@@ -113,6 +114,7 @@ final class ExpiryRules {
     static boolean isEmptyWithOffsets(Application application) {
         return application.membership().members().isEmpty()
                 && !application.offsets().isShareGroup()
+                && !Diagnosis.mayBeCutOff(application)
                 && (application.discovered().isPresent()
                         || (application.observed().isComplete()
                                 && !application.offsets().runsElsewhere()))

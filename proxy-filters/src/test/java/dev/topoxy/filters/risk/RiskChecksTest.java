@@ -3,6 +3,9 @@ package dev.topoxy.filters.risk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.activity.Activity;
+import dev.topoxy.filters.activity.GroupActivity;
+import dev.topoxy.filters.activity.ThreadActivity.Span;
 import dev.topoxy.filters.application.Application;
 import dev.topoxy.filters.application.PartitionOffsets;
 import dev.topoxy.filters.application.PartitionState;
@@ -319,6 +322,18 @@ class RiskChecksTest {
                     assertThat(risk.title()).isEqualTo("The committed offsets expire within 7 days");
                     assertThat(risk.command().orElseThrow()).endsWith("--group 'x'\\''; rm -rf $HOME?'");
                 });
+    }
+
+    @Test
+    void a_group_whose_members_cannot_reach_their_broker_is_not_told_to_start() {
+        Application.Builder shop = behind("shop", Duration.ZERO, 0)
+                .membership(members(Protocol.CLASSIC, List.of()).withoutMembers())
+                .offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW)));
+        assertThat(kinds(shop)).containsExactly(Kind.OFFSETS_EXPIRE);
+
+        var outage = new Span(NOW.minusSeconds(80), NOW, Activity.WAITING_FOR_BROKER, OptionalInt.of(1));
+        assertThat(kinds(shop.activity(new GroupActivity(List.of(), List.of(), Optional.of(outage)))))
+                .isEmpty();
     }
 
     @Test
