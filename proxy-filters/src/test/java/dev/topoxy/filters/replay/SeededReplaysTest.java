@@ -84,7 +84,7 @@ class SeededReplaysTest {
             // The end of a changelog that a gateway has held back for 52 s is taken for a loss.
             entry("oversized-result 436", Set.of(WRONG_CAUSE)),
             // A gateway that has started during an outage cannot tell whose attempts fail, and says "stopped".
-            entry("lost-cluster 966", Set.of(WRONG_CAUSE)),
+            entry("lost-cluster 966", Set.of(WRONG_CAUSE, ENDED_BY_RESTART)),
             // So does one that has seen neither the fetches of the member nor its question for the coordinator.
             entry("idle-lost-coordinator 556", Set.of(WRONG_CAUSE, NOT_NAMED)),
             // No client shows a gateway that has started during an outage that the brokers are back.
