@@ -32,8 +32,8 @@ final class Advice {
     static final String EXCEPTIONS = "Typical causes are a record that cannot be processed, a result larger than"
             + " `max.request.size`, and another system that is down.";
 
-    static final String RESET = "A reset of the application deletes its state, and builds it again from the input."
-            + " Check first that the input still has all records that the state needs.";
+    static final String RESET = "Rebuilding the state repeats all output, and loses what the input no longer has."
+            + " Read docs/problems.md first.";
 
     static final String SHARED_ID = "If they are different applications, give each its own `application.id`.";
 

@@ -136,9 +136,7 @@ final class PartitionCountDiagnosis {
                         topic,
                         (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        cause + " keys have moved to other tasks than their state. Stop " + application.name()
-                                + ", reset it with kafka-streams-application-reset.sh, and delete its local state. "
-                                + Advice.RESET,
+                        cause + " keys have moved to other tasks than their state. " + Advice.RESET,
                         since)
                 .inTopic(topic);
     }

@@ -36,12 +36,11 @@ public enum ShellCommand {
             "--add --allow-principal {principal} --operation Write --transactional-id {name}"
                     + " --resource-pattern-type prefixed"),
     CONFIGURE_TOPIC("kafka-configs.sh", "--alter --entity-type topics --entity-name {topic} --add-config {settings}"),
-    DELETE_TOPIC("kafka-topics.sh", "--delete --topic {literal}"),
     SHOW_OFFSETS("kafka-consumer-groups.sh", "--describe --group {name}"),
     SHOW_STREAMS_OFFSETS("kafka-streams-groups.sh", "--describe --offsets --group {name}");
 
     /** These can destroy records. No stored problem has them, so a timeline that does is forged. */
-    private static final Set<ShellCommand> NEVER_STORED = Set.of(CONFIGURE_TOPIC, DELETE_TOPIC);
+    private static final Set<ShellCommand> NEVER_STORED = Set.of(CONFIGURE_TOPIC);
 
     /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
     public static final String PRINCIPAL = "\"$PRINCIPAL\"";
@@ -49,8 +48,6 @@ public enum ShellCommand {
     /** The values that each placeholder accepts. None accepts {@code *}, which stands for everything in an ACL. */
     private static final Map<String, Pattern> PLACEHOLDERS = Map.of(
             "{topic}", Pattern.compile("[\\w.-]{1,249}"),
-            // For tools that take the name as a regular expression, in which a period would match other topics.
-            "{literal}", Pattern.compile("[\\w-]{1,249}"),
             "{settings}", Pattern.compile("[a-z.]+=[\\w-]+(?:,[a-z.]+=[\\w-]+){0,9}"),
             "{number}", Pattern.compile("\\d{1,19}"),
             "{operation}", Pattern.compile("Read|Write|Create|Delete|Describe"),

@@ -49,9 +49,8 @@ final class StreamTimeDiagnosis {
                                 + " in partition " + partition.partition() + " of " + partition.topic()
                                 + LagDiagnosis.others(all)
                                 + ". Until the clock catches up, windows and joins drop other records as late, unless"
-                                + " their grace period is longer. A restart does not help. Fix the producer, correct"
-                                + " such timestamps in a TimestampExtractor, and reset the application. "
-                                + Advice.RESET,
+                                + " their grace period is longer. A restart does not help. Fix the producer, or correct"
+                                + " such timestamps in a TimestampExtractor.",
                         jump.at())
                 .inTopic(partition.topic())
                 .inPartition(OptionalInt.of(partition.partition()))

@@ -25,7 +25,6 @@ final class CleanupRules {
     private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
 
     private static final String UNLIMITED = "retention.ms=-1,retention.bytes=-1";
-    private static final String COMPACT = "cleanup.policy=compact";
     private static final String NOT_NOTICED =
             " Running instances keep their local state, so the loss shows after the next restore, without an error.";
 
@@ -90,7 +89,7 @@ final class CleanupRules {
                             "The broker deletes its records " + RiskText.limits(actual)
                                     + ", even the last one of a key. The store"
                                     + " loses the keys that have not changed since." + NOT_NOTICED)
-                    .fixedBy(COMPACT, List.of(topic)));
+                    .fixedBy(UNLIMITED, List.of(topic)));
         } else if (requested.isPresent()
                 ? keepsLess(actual, requested.get())
                 : actual.retentionBytes().isPresent()) {
@@ -119,8 +118,9 @@ final class CleanupRules {
                         requested.isPresent()
                                 ? "The store needs the last record of each key for ever, and loses the keys that have not changed since."
                                 : "The store loses its oldest entries when it outgrows that size.");
-        String fix = window.map(time -> "retention.ms=" + time.toMillis() + ",retention.bytes=-1")
-                .orElse(requested.isPresent() ? COMPACT : "retention.bytes=-1");
+        String fix = window.flatMap(asked -> actual.retention().filter(kept -> kept.compareTo(asked) < 0))
+                .map(tooShort -> "retention.ms=" + window.orElseThrow().toMillis() + ",retention.bytes=-1")
+                .orElse(requested.isPresent() && window.isEmpty() ? UNLIMITED : "retention.bytes=-1");
         inspection.found(Risk.of(
                         Kind.CHANGELOG_EXPIRES,
                         "Changelog " + topic + " keeps less than its store",
@@ -138,7 +138,7 @@ final class CleanupRules {
                                     + RiskText.limits(actual)
                                     + ", so the table loses the keys that have not changed since." + NOT_NOTICED
                                     + " Keep all records, or set cleanup.policy=compact if no reader needs older values.")
-                    .fixedBy(actual.compacts() ? COMPACT : UNLIMITED, List.of(topic)));
+                    .fixedBy(UNLIMITED, List.of(topic)));
         }
     }
 

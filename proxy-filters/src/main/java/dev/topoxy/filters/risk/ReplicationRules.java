@@ -110,7 +110,8 @@ final class ReplicationRules {
                                         ? " Make sure of three replicas first, or writes fail whenever a broker restarts."
                                         : "")
                                 + RiskText.forEach(topics))
-                .fixedBy("min.insync.replicas=2", topics);
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
 
     private static Risk unclean(List<String> topics) {

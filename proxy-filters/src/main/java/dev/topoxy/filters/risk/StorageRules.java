@@ -109,9 +109,9 @@ final class StorageRules {
                         Kind.UNUSED_TOPICS,
                         "The running version does not use " + RiskText.topics(unused),
                         "Kafka Streams never deletes the internal topics of earlier versions. They take " + size
-                                + ". Delete them once you will not roll back." + RiskText.forEach(unused))
+                                + ". This goes by the name: others may use them." + RiskText.forEach(unused))
                 .in(unused);
-        inspection.found(risk.withCommand(ShellCommand.DELETE_TOPIC, unused.get(0)));
+        inspection.found(risk.withCommand(ShellCommand.DESCRIBE_TOPIC, unused.get(0)));
     }
 
     /** {@code orders-eu-counts-changelog} may belong to {@code orders-eu}, even if no such group exists now. */

@@ -296,12 +296,10 @@ class RiskChecksTest {
     @Test
     void no_command_deletes_other_topics_or_comes_from_a_store() {
         brokers.configs.put("a.b-old-changelog", Map.of());
-        assertThat(report(classic("a.b")).risks()).extracting(Risk::command).containsExactly(Optional.empty());
+        assertThat(report(classic("a.b")).risks())
+                .extracting(Risk::command)
+                .containsExactly(ShellCommand.DESCRIBE_TOPIC.with("a.b-old-changelog"));
 
-        assertThat(ShellCommand.DELETE_TOPIC.with("orders"))
-                .isPresent()
-                .flatMap(ShellCommand::rebuild)
-                .isEmpty();
         assertThat(ShellCommand.CONFIGURE_TOPIC.with("orders", "retention.ms=1"))
                 .isPresent()
                 .flatMap(ShellCommand::rebuild)
