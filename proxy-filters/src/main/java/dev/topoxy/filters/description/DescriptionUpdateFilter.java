@@ -6,7 +6,6 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.topology.DescriptionCodec;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +28,7 @@ final class DescriptionUpdateFilter
     private final ClientConnection connection;
     private final NativeSupport broker;
     private final PushChecks checks;
+    private final PushPluginCall plugin;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
     DescriptionUpdateFilter(TopologyDescriptionFilters cluster, ClientConnection connection, NativeSupport broker) {
@@ -36,6 +36,7 @@ final class DescriptionUpdateFilter
         this.connection = connection;
         this.broker = broker;
         this.checks = new PushChecks(cluster);
+        this.plugin = new PushPluginCall(cluster);
     }
 
     @Override
@@ -77,10 +78,7 @@ final class DescriptionUpdateFilter
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
         return checks.check(push, call)
-                .thenCompose(topology -> cluster.store(
-                        new MemberContext(call.context(), push.memberId(), topology),
-                        checks.member(push, call).flatMap(AcceptedMembers.Standing::instance),
-                        detachDescription(request)))
+                .thenCompose(topology -> plugin.store(push, topology, detachDescription(request), call))
                 .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
     }
 
@@ -91,20 +89,14 @@ final class DescriptionUpdateFilter
         return DescriptionCodec.decode(pushed);
     }
 
-    /**
-     * Returns the size above which a request cannot contain an acceptable description, even if all ids have the maximum
-     * length.
-     */
     @Override
     public int maxRequestBytes() {
-        int maxBytes = cluster.settings().maxBytes();
+
         boolean proxyServes = connection
                 .knownBrokerApis()
                 .map(apis -> broker.knownServer(apis) == NativeSupport.Server.PROXY)
                 .orElse(true);
-        return maxBytes <= 0 || !proxyServes
-                ? Integer.MAX_VALUE
-                : (int) Math.min(Integer.MAX_VALUE, (long) maxBytes + PushHeader.MAX_OTHER_BYTES);
+        return proxyServes ? PushSizeCheck.maxRequestBytes(cluster.settings()) : Integer.MAX_VALUE;
     }
 
     @Override
@@ -130,11 +122,11 @@ final class DescriptionUpdateFilter
     }
 
     private StreamsGroupTopologyDescriptionUpdateResponseData reject(PushHeader push, Throwable failure, Call call) {
-        ApiError error = PushErrors.of(failure);
+        ApiError error = PushErrorMapping.of(failure);
         // The other errors say nothing about the group, because the client may not be a member.
         if (error.error() == Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) {
             cluster.groups().streams().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
         }
-        return PushErrors.respond(push, failure, call, cluster.listener());
+        return PushErrorMapping.respond(push, failure, call, cluster.listener());
     }
 }

@@ -8,16 +8,11 @@ import dev.topoxy.filters.group.AcceptedMembers.Standing;
 import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PushRequests {
     private static final Duration EXPIRY = Duration.ofHours(1);
+
+    /** Why a push was requested. */
+    enum Purpose {
+        MISSING,
+        REPETITION,
+        NEW_INSTANCE
+    }
 
     /** The steps of finding out whether an instance has the stored description, in their order. */
     private enum Step {
@@ -167,36 +169,24 @@ final class PushRequests {
         return repetition != null && repetition.isDue();
     }
 
-    /** Stores a pushed description. It replaces the stored one only if it was requested for that purpose. */
-    CompletableFuture<Void> store(
-            MemberContext context, Optional<Instance> instance, StreamsGroupTopologyDescription description) {
-        TopologyVersion topology = context.topology();
-        if (isRepetitionDue(topology.groupId())) {
-            return service.refreshTopology(context, topology, description).whenComplete((stored, failure) -> {
-                RepeatedPush repetition = repetitions.get(topology.groupId());
-                if (repetition != null && !mayPassLater(failure)) {
-                    repetition.end(nanoTime.getAsLong());
-                }
-            });
+    /** Records that a push has passed the checks, and returns why it was requested. The caller must call {@link #ended}. */
+    Purpose received(String groupId, Optional<Instance> instance) {
+        if (isRepetitionDue(groupId)) {
+            return Purpose.REPETITION;
         }
-        if (instance.filter(each -> advance(each, Step.ASKED, Step.SETTLED)).isPresent()) {
-            return service.refreshTopology(context, topology, description).whenComplete((stored, failure) -> {
-                if (mayPassLater(failure)) {
-                    repeat(topology.groupId(), nanoTime.getAsLong());
-                }
-            });
-        }
-        return service.setTopology(context, topology, description);
+        return instance.isPresent() && advance(instance.get(), Step.ASKED, Step.SETTLED)
+                ? Purpose.NEW_INSTANCE
+                : Purpose.MISSING;
     }
 
-    /** Returns whether a push has failed, but the plugin may accept the same description later. */
-    private static boolean mayPassLater(@Nullable Throwable failure) {
-        if (failure == null) {
-            return false;
+    /** Records that the plugin has accepted or rejected a push. It asks for a missing description again by itself. */
+    void ended(String groupId, Purpose purpose, boolean mayPassLater) {
+        RepeatedPush repetition = repetitions.get(groupId);
+        if (purpose == Purpose.REPETITION && repetition != null && !mayPassLater) {
+            repetition.end(nanoTime.getAsLong());
+        } else if (purpose == Purpose.NEW_INSTANCE && mayPassLater) {
+            repeat(groupId, nanoTime.getAsLong());
         }
-        Throwable cause = Errors.maybeUnwrapException(failure);
-        return !(cause instanceof InvalidRequestException
-                || cause.getCause() instanceof TopologyDescriptionTooLargeException);
     }
 
     /** Forgets a group that was deleted. */

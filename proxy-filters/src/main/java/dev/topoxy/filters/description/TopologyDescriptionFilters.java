@@ -8,9 +8,10 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.PluginHistory;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.MemberCountFilter;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +96,7 @@ public final class TopologyDescriptionFilters implements Feature {
                         .thenApply(allowed -> DescriptionUpdateFilter.detachDescription(request)))
                 .handle((inspected, failure) -> failure == null
                         ? new StreamsGroupTopologyDescriptionUpdateResponseData()
-                        : PushErrors.respond(push, failure, call, listener));
+                        : PushErrorMapping.respond(push, failure, call, listener));
     }
 
     /** Returns whether this proxy or the plugin may hold state about the group, which must be deleted with it. */
@@ -121,12 +122,14 @@ public final class TopologyDescriptionFilters implements Feature {
                 CompletableFuture.completedFuture(groupId).thenCompose(inService);
     }
 
-    /** Stores a description that a member has pushed. */
-    CompletableFuture<Void> store(
-            MemberContext context, Optional<Instance> instance, StreamsGroupTopologyDescription description) {
-        return pushRequests
-                .store(context, instance, description)
-                .thenRun(() -> ofPlugin.ifPresent(history -> history.stored(context.topology(), description)));
+    /** Returns the member that a push names, if the broker has accepted it on the same connection. */
+    Optional<AcceptedMembers.Standing> member(PushHeader push, Call call) {
+        return groups.accepted().find(call.connection().id(), push.groupId(), push.memberId());
+    }
+
+    /** Notes that the store or plugin has accepted a description. */
+    void stored(TopologyVersion topology, StreamsGroupTopologyDescription description) {
+        ofPlugin.ifPresent(history -> history.stored(topology, description));
     }
 
     /** Returns the stored descriptions. A custom plugin only has the current one of each group. */

@@ -7,11 +7,10 @@
  * <ol>
  *   <li>The relay collects the whole request, and reserves the place of its response. It decodes the request when there
  *       is enough heap.
- *   <li>{@code DescriptionUpdateFilter} runs the checks of a group coordinator. {@code GroupQueries} asks the broker
- *       for the group's state over the client's connection. So the broker's ACLs apply, and Topoxy needs no
- *       credentials.
- *   <li>{@code TopologyDescriptionService} passes the description to the store or plugin, on a separate thread with a
- *       time limit.
+ *   <li>{@code DescriptionUpdateFilter} runs the {@code PushChecks} of a group coordinator: {@code PushAclCheck},
+ *       {@code PushSizeCheck} and {@code PushMemberCheck}.
+ *   <li>{@code PushPluginCall} passes the description to the store or plugin.
+ *   <li>{@code PushErrorMapping} turns a failure into Kafka's error.
  *   <li>The response takes its place among the others. Later requests have already been sent to the broker.
  * </ol>
  *

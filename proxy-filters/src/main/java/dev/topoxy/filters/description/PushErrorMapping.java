@@ -7,11 +7,15 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResp
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Turns failed pushes into responses, and reports them. */
-final class PushErrors {
+/**
+ * Maps the failure of a push to the error in its response, and logs and counts it. A check fails with Kafka's exception
+ * for its error. {@code PluginFailures} has converted a plugin's exception: {@code InvalidRequestException} stays, and
+ * all others become STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.
+ */
+final class PushErrorMapping {
     private static final ClientWarnings LOG = new ClientWarnings(DescriptionUpdateFilter.class);
 
-    private PushErrors() {}
+    private PushErrorMapping() {}
 
     static ApiError of(Throwable failure) {
         Throwable cause = Errors.maybeUnwrapException(failure);

@@ -1,0 +1,86 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.filters.group.AcceptedMembers;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.topology.TopologyDescriptionIds;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Checks that a push comes from a member of the group, and has the group's topology epoch. */
+final class PushMemberCheck {
+
+    private final TopologyDescriptionFilters cluster;
+
+    PushMemberCheck(TopologyDescriptionFilters cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns the topology that the push describes, or fails with the error for the client. */
+    CompletableFuture<TopologyVersion> check(PushHeader push, Call call) {
+        return GroupQueries.describe(call, push.groupId())
+                .thenCombine(
+                        call.connection().clusterId(), (group, clusterId) -> topologyOf(push, group, clusterId, call));
+    }
+
+    private TopologyVersion topologyOf(PushHeader push, DescribedGroup group, String clusterId, Call call) {
+        Errors error = Errors.forCode(group.errorCode());
+        return switch (error) {
+            case NONE -> described(push, group, clusterId);
+            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> fromHeartbeats(push, call);
+            default -> throw error.exception(group.errorMessage());
+        };
+    }
+
+    private TopologyVersion described(PushHeader push, DescribedGroup group, String clusterId) {
+        if (group.members().stream().noneMatch(member -> member.memberId().equals(push.memberId()))) {
+            throw unknownMember(push);
+        }
+        if (group.topology() != null) {
+            requireEpoch(push, group.topology().epoch());
+        }
+        Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
+        topology.ifPresent(cluster.groups().streams()::learn);
+        return topology.or(() -> cluster.groups().streams().current(push.groupId()))
+                .orElseThrow(PushMemberCheck::unknownTopology);
+    }
+
+    /**
+     * Returns the topology that is known from the member's heartbeats. Used if the client has READ on the group, but
+     * the broker does not let it describe the group.
+     */
+    private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
+        AcceptedMembers.Standing member = cluster.member(push, call).orElseThrow(() -> unknownMember(push));
+        TopologyVersion topology = cluster.groups()
+                .streams()
+                .current(push.groupId())
+                .or(() -> member.joinedWith(push.groupId()))
+                .orElseThrow(PushMemberCheck::unknownTopology);
+        requireEpoch(push, topology.epoch());
+        return topology;
+    }
+
+    private static void requireEpoch(PushHeader push, int current) {
+        if (push.epoch() != current) {
+            throw new InvalidRequestException("Topology epoch " + push.epoch()
+                    + " does not match the group's current topology epoch " + current + ".");
+        }
+    }
+
+    private static UnknownMemberIdException unknownMember(PushHeader push) {
+        return new UnknownMemberIdException(
+                "Member " + push.memberId() + " is not a member of group " + push.groupId() + ".");
+    }
+
+    private static ApiException unknownTopology() {
+        return Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
+                "The topology of the group is unknown. Grant the client DESCRIBE on the group and its topics, or"
+                        + " restart the member.");
+    }
+}

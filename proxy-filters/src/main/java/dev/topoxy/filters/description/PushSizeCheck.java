@@ -1,0 +1,41 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.Call;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Rejects a description that is larger than {@link TopologyDescriptionSettings#maxBytes}. */
+final class PushSizeCheck {
+
+    private final TopologyDescriptionFilters cluster;
+
+    PushSizeCheck(TopologyDescriptionFilters cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Throws the error for the client if the description is too large. The group is then not asked for it again. */
+    void check(PushHeader push, Call call) {
+        int maxBytes = cluster.settings().maxBytes();
+        int bytes = push.descriptionBytes().getAsInt();
+        if (maxBytes <= 0 || bytes <= maxBytes) {
+            return;
+        }
+        // Other clients must not prevent the members from being asked.
+        if (cluster.member(push, call).isPresent()) {
+            cluster.groups()
+                    .streams()
+                    .current(push.groupId())
+                    .filter(current -> current.epoch() == push.epoch())
+                    .ifPresent(cluster.pushRequests()::markTooLarge);
+        }
+        throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
+                "The topology description of " + bytes + " bytes is larger than the " + maxBytes + " bytes that "
+                        + TopologyDescriptionSettings.MAX_BYTES_NAME + " allows.");
+    }
+
+    /** Returns the size above which a request cannot contain an acceptable description, whatever the length of its ids. */
+    static int maxRequestBytes(TopologyDescriptionSettings settings) {
+        return settings.maxBytes() <= 0
+                ? Integer.MAX_VALUE
+                : (int) Math.min(Integer.MAX_VALUE, (long) settings.maxBytes() + PushHeader.MAX_OTHER_BYTES);
+    }
+}
