@@ -21,19 +21,27 @@ import java.util.stream.Stream;
 import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads the timelines that a release stored for real applications, and compares them with what it served. */
 class ReleasedTimelinesTest {
 
-    private static final Path RELEASE = Path.of("src/test/resources/releases/3edb2048");
+    private static final Path RELEASES = Path.of("src/test/resources/releases");
 
     @ParameterizedTest
-    @ValueSource(strings = {"o-blocked", "o-classic", "o-denied", "o-published"})
-    void a_timeline_of_the_file_store_opens_whole_and_is_written_as_it_was(String application, @TempDir Path directory)
-            throws IOException {
+    @CsvSource({
+        "3edb2048, o-blocked",
+        "3edb2048, o-classic",
+        "3edb2048, o-denied",
+        "3edb2048, o-published",
+        "a177538b, q-classic",
+        "a177538b, q-published",
+        "a177538b, q-pushed"
+    })
+    void a_timeline_of_the_file_store_opens_whole_and_is_written_as_it_was(
+            String release, String application, @TempDir Path directory) throws IOException {
         Path copies = Files.createDirectory(directory.resolve("timelines"));
-        try (Stream<Path> files = Files.list(RELEASE.resolve("file/timelines"))) {
+        try (Stream<Path> files = Files.list(RELEASES.resolve(release).resolve("file/timelines"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copies.resolve(file.getFileName()));
             }
@@ -42,26 +50,36 @@ class ReleasedTimelinesTest {
             store.configure(Map.of(FileTopologyStore.DIRECTORY, directory.toString()));
 
             assertCompatible(
+                    release,
                     application,
                     store.timelines().orElseThrow().read(application).orElseThrow());
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"p-blocked", "p-classic", "p-denied"})
-    void a_timeline_of_the_kafka_store_opens_whole_and_is_written_as_it_was(String application) throws IOException {
-        String newest = Files.readAllLines(RELEASE.resolve("kafka-records.tsv")).stream()
+    @CsvSource({
+        "3edb2048, p-blocked",
+        "3edb2048, p-classic",
+        "3edb2048, p-denied",
+        "a177538b, r-classic",
+        "a177538b, r-published",
+        "a177538b, r-pushed"
+    })
+    void a_timeline_of_the_kafka_store_opens_whole_and_is_written_as_it_was(String release, String application)
+            throws IOException {
+        String newest = Files.readAllLines(RELEASES.resolve(release).resolve("kafka-records.tsv")).stream()
                 .filter(line -> line.startsWith("timeline@") && line.contains(":" + application + "\t"))
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
 
-        assertCompatible(application, Base64.getDecoder().decode(newest.split("\t", 2)[1]));
+        assertCompatible(release, application, Base64.getDecoder().decode(newest.split("\t", 2)[1]));
     }
 
-    private static void assertCompatible(String application, byte[] stored) throws IOException {
+    private static void assertCompatible(String release, String application, byte[] stored) throws IOException {
         Document document = RecordBytes.read(stored, Document.class).orElseThrow();
         JsonNode served = new ObjectMapper()
-                .readTree(RELEASE.resolve("expected/" + application + ".timeline.json")
+                .readTree(RELEASES.resolve(release)
+                        .resolve("expected/" + application + ".timeline.json")
                         .toFile());
 
         assertThat(document.timeline().events().stream().map(ReleasedTimelinesTest::fields))

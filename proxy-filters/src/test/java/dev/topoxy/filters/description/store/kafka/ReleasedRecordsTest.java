@@ -29,7 +29,8 @@ class ReleasedRecordsTest {
         "0441131, false, k-join k-names k-plain",
         "c43acf81, true, m-join m-names",
         "c43acf81, false, m-join m-names",
-        "3edb2048, true, p-blocked p-classic p-denied p-published"
+        "3edb2048, true, p-blocked p-classic p-denied p-published",
+        "a177538b, true, r-classic r-published r-pushed"
     })
     void the_records_of_a_release_load_whole(String release, boolean hasTopic, String groups) throws Exception {
         Path stored = stored(release);
@@ -58,7 +59,7 @@ class ReleasedRecordsTest {
                 .toURI());
     }
 
-    /** Each line has a key, a tab and a value. Timelines are in Base64. */
+    /** Each line has a key, a tab and a value. Timelines and checkpoints are in Base64. */
     private static ReadTopic read(Path stored, boolean hasTopic) throws Exception {
         var topic = new ReadTopic(hasTopic);
         for (String line : Files.readAllLines(stored.resolve("kafka-records.tsv"))) {
