@@ -32,6 +32,10 @@ final class EarlyFetches {
         return known != null ? known : connections.compute(connection, any -> new TrackedOffsets(MAX_PER_CONNECTION));
     }
 
+    void forget(ConnectionId connection) {
+        connections.remove(connection);
+    }
+
     /** Charges the heap share for what a connection has added. */
     void measure(ConnectionId connection) {
         TrackedOffsets known = connections.get(connection);

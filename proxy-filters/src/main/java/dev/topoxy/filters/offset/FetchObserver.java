@@ -180,7 +180,11 @@ final class FetchObserver implements FieldObserver {
         topic.group = groupReading(name);
         if (topic.group == null && isEarly()) {
             hasEarlyFetches = true;
-            usesTopicIds = exchange.has(idField);
+            if (usesTopicIds != exchange.has(idField)) {
+                // The change needs a new fetch session, which lists all partitions again.
+                usesTopicIds = !usesTopicIds;
+                early.forget(connection.id());
+            }
             name = usesTopicIds ? exchange.uuid(idField).toString() : name;
             topic.group = early.of(connection.id());
         }
