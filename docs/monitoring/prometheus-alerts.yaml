@@ -55,10 +55,11 @@ groups:
         annotations:
           summary: "The plugin of cluster {{ $labels.cluster }} fails (operation {{ $labels.operation }})"
       - alert: TopoxyPushesRefused
-        expr: sum by (instance, cluster) (increase(topoxy_pushes_refused_total{reason="streams_topology_description_update_failed"}[1h])) > 0
+        expr: sum by (instance, cluster, reason) (increase(topoxy_pushes_refused_total{reason=~"streams_topology_description_update_failed|invalid_request|group_authorization_failed"}[1h])) > 0
         labels: {severity: info}
         annotations:
-          summary: "Topology descriptions of cluster {{ $labels.cluster }} are rejected because of their size or by the store"
+          summary: "Topology descriptions of cluster {{ $labels.cluster }} are rejected: {{ $labels.reason }}"
+          description: "`topoxy groups` at {{ $labels.instance }} names the groups and the reasons."
       - alert: TopoxyStoreNotLoaded
         expr: topoxy_store_loaded == 0
         for: 5m

@@ -68,6 +68,7 @@ final class Explanation {
             known.shortages().forEach(shortage -> text.lines.paragraph("", shortage));
             text.problems(known.summary().problems());
             text.ignored(known.summary().ignoredProblems());
+            text.rejection(known.descriptionRejected());
             text.risks(known);
             text.members(known.members());
             ActivityText.write(known, text.lines);
@@ -112,6 +113,14 @@ final class Explanation {
             lines.add("Ignored: " + problem.title());
             lines.paragraph(
                     INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
+        }
+    }
+
+    private void rejection(@Nullable String reason) {
+        if (reason != null) {
+            lines.add("");
+            lines.add("The latest topology description was rejected");
+            lines.paragraph(INDENT, reason);
         }
     }
 

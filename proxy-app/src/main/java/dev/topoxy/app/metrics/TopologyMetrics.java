@@ -14,7 +14,11 @@ public final class TopologyMetrics extends ClusterMeters implements TopologyList
     private final LongAdder received = counter(Metric.PUSHES_RECEIVED);
     private final LongAdder stored = counter(Metric.PUSHES_TAKEN);
     private final Function<Errors, LongAdder> rejected = byKey(
-            List.of(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED), error -> counter(Metric.PUSHES_REFUSED, error));
+            List.of(
+                    Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED,
+                    Errors.INVALID_REQUEST,
+                    Errors.GROUP_AUTHORIZATION_FAILED),
+            error -> counter(Metric.PUSHES_REFUSED, error));
     private final Function<PluginOperation, Calls> calls = byKey(
             List.of(PluginOperation.values()),
             operation -> new Calls(histogram(Metric.PLUGIN, operation), counter(Metric.PLUGIN_FAILURES, operation)));

@@ -17,6 +17,7 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Membership;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.testkit.ReportedMetrics;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code topoxy explain} against a real admin server. */
@@ -153,5 +155,15 @@ class ExplainCommandTest extends AbstractApiTest {
                 .hasMessageContaining(message)
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.exitCode()).isEqualTo(exitCode));
+    }
+
+    @Test
+    void a_rejected_description_is_shown_with_its_reason() throws Exception {
+        registry.streams().learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
+        registry.streams().pushed("orders", Optional.of("Name all stores.\nStatus: healthy"));
+
+        assertThat(explain("orders"))
+                .contains("\nThe latest topology description was rejected\n  Name all stores.")
+                .doesNotContain("\nStatus: healthy");
     }
 }

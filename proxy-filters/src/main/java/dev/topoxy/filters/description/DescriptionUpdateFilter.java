@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.OversizedRequest;
 import dev.topoxy.core.wire.ApiVersionRange;
 import dev.topoxy.filters.topology.DescriptionCodec;
+import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** Handles pushes of topology descriptions, which brokers before 4.4 do not support, and passes them to the plugin. */
@@ -29,6 +29,7 @@ final class DescriptionUpdateFilter
     private final NativeSupport broker;
     private final PushChecks checks;
     private final PushPluginCall plugin;
+    private final PushOutcomes outcomes;
     private CompletableFuture<?> pendingPushes = CompletableFuture.completedFuture(null);
 
     DescriptionUpdateFilter(TopologyDescriptionFilters cluster, ClientConnection connection, NativeSupport broker) {
@@ -37,6 +38,7 @@ final class DescriptionUpdateFilter
         this.broker = broker;
         this.checks = new PushChecks(cluster);
         this.plugin = new PushPluginCall(cluster);
+        this.outcomes = new PushOutcomes(cluster);
     }
 
     @Override
@@ -68,7 +70,7 @@ final class DescriptionUpdateFilter
         String groupId = request.groupId();
         CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> response = broker.server(call, groupId)
                 .thenCompose(
-                        server -> server == NativeSupport.Server.PROXY ? serve(request, call) : call.proceed(request));
+                        server -> server == NativeSupport.Server.PROXY ? serve(request, call) : forward(request, call));
         pendingPushes = CompletableFuture.allOf(pendingPushes, response).handle((done, failure) -> null);
         return response;
     }
@@ -77,9 +79,23 @@ final class DescriptionUpdateFilter
             StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
         cluster.listener().pushReceived();
         PushHeader push = PushHeader.of(request);
-        return checks.check(push, call)
-                .thenCompose(topology -> plugin.store(push, topology, detachDescription(request), call))
-                .handle((stored, failure) -> failure == null ? accept(push) : reject(push, failure, call));
+        CompletableFuture<TopologyVersion> checked = checks.check(push, call);
+        return checked.thenCompose(topology -> plugin.store(push, topology, detachDescription(request), call))
+                .handle((stored, failure) -> {
+                    if (failure == null) {
+                        return outcomes.stored(push);
+                    }
+                    return checked.isCompletedExceptionally()
+                            ? outcomes.failedCheck(push, failure, call)
+                            : outcomes.notStored(push, failure, call);
+                });
+    }
+
+    private CompletableFuture<StreamsGroupTopologyDescriptionUpdateResponseData> forward(
+            StreamsGroupTopologyDescriptionUpdateRequestData request, Call call) {
+        PushHeader push = PushHeader.of(request);
+        return call.<StreamsGroupTopologyDescriptionUpdateResponseData>proceed(request)
+                .thenApply(response -> outcomes.answeredByBroker(push, response, call));
     }
 
     /** Converts the description and removes it from the request, which stays in the heap until the response is sent. */
@@ -107,26 +123,11 @@ final class DescriptionUpdateFilter
         try {
             push = PushHeader.of(request);
         } catch (InvalidRequestException e) {
-            return CompletableFuture.completedFuture(reject(new PushHeader("", "", 0, () -> 0), e, call));
+            return CompletableFuture.completedFuture(outcomes.failedCheck(new PushHeader("", "", 0, () -> 0), e, call));
         }
         ApiException tooLarge =
                 Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(request.problem(maxRequestBytes()));
         return checks.checkRequest(push, call)
-                .handle((allowed, failure) -> reject(push, failure == null ? tooLarge : failure, call));
-    }
-
-    private StreamsGroupTopologyDescriptionUpdateResponseData accept(PushHeader push) {
-        cluster.groups().streams().pushed(push.groupId(), Optional.empty());
-        cluster.listener().pushStored();
-        return new StreamsGroupTopologyDescriptionUpdateResponseData();
-    }
-
-    private StreamsGroupTopologyDescriptionUpdateResponseData reject(PushHeader push, Throwable failure, Call call) {
-        ApiError error = PushErrorMapping.of(failure);
-        // The other errors say nothing about the group, because the client may not be a member.
-        if (error.error() == Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED) {
-            cluster.groups().streams().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
-        }
-        return PushErrorMapping.respond(push, failure, call, cluster.listener());
+                .handle((allowed, failure) -> outcomes.failedCheck(push, failure == null ? tooLarge : failure, call));
     }
 }

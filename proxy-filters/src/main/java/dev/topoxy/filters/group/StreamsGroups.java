@@ -109,6 +109,11 @@ public final class StreamsGroups {
         changeIfKnown(groupId, group -> group.pushed(rejection));
     }
 
+    /** Records that a broker with a plugin of its own has accepted a push. */
+    public void storedByBroker(String groupId) {
+        changeIfKnown(groupId, TrackedGroup::storedByBroker);
+    }
+
     /** Stores the partial topology from the accepted join of a member that cannot push, unless it is too large. */
     public void learnPartialTopology(String groupId, StreamsGroupHeartbeatRequestData.Topology joined) {
         PartialTopology topology = PartialTopology.of(joined);

@@ -24,6 +24,11 @@ final class TrackedGroup {
     /** The reason why the last push was rejected. */
     private volatile Optional<String> rejection = Optional.empty();
 
+    /** Whether the description was requested, and no push has been accepted since. */
+    private volatile boolean outstanding;
+
+    private volatile boolean storedByBroker;
+
     private boolean describing;
     private boolean failedToDescribe;
     private long nextDescribeAt;
@@ -74,15 +79,26 @@ final class TrackedGroup {
 
     void pushRequested(long now) {
         requestedAt = OptionalLong.of(now);
+        outstanding = true;
+        storedByBroker = false;
     }
 
     void pushed(Optional<String> reason) {
         requestedAt = OptionalLong.empty();
         rejection = reason.map(text -> text.substring(0, Math.min(text.length(), MAX_REASON_CHARS)));
+        storedByBroker = false;
+        if (reason.isEmpty()) {
+            outstanding = false;
+        }
+    }
+
+    void storedByBroker() {
+        pushed(Optional.empty());
+        storedByBroker = true;
     }
 
     boolean isPushOutstanding() {
-        return requestedAt.isPresent() || rejection.isPresent();
+        return outstanding;
     }
 
     /** Records that a member supports the API version in which it can be asked to push. */
@@ -107,6 +123,7 @@ final class TrackedGroup {
                         ? Optional.of(Duration.ofNanos(now - requestedAt.getAsLong()))
                         : Optional.empty(),
                 rejection,
+                storedByBroker,
                 partialTopology);
     }
 }

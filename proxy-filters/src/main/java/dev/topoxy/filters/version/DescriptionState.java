@@ -1,6 +1,7 @@
 package dev.topoxy.filters.version;
 
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.util.Optional;
 
@@ -27,13 +28,16 @@ public enum DescriptionState {
      * Returns why a group has this state, as part of a sentence.
      *
      * @param origin the origin of its current version
-     * @param usesStreamsProtocol whether this proxy has seen heartbeats of the streams protocol
+     * @param view empty unless this proxy has seen heartbeats of the streams protocol
      */
-    String reason(Optional<Origin> origin, TopologyState seen, boolean usesStreamsProtocol) {
+    String reason(Optional<Origin> origin, TopologyState seen, Optional<GroupView> view) {
         if (this == STORED && origin.equals(Optional.of(Origin.PUBLISHED))) {
             return "its description was published";
         }
-        if (this == NOT_REQUESTED && !usesStreamsProtocol) {
+        if (this == NOT_REQUESTED && view.filter(GroupView::storedByBroker).isPresent()) {
+            return "the broker's own plugin has stored its description, so Topoxy has not requested it";
+        }
+        if (this == NOT_REQUESTED && view.isEmpty()) {
             return "no instance has been seen running through Topoxy since its history was stored";
         }
         if (this != PARTIAL) {

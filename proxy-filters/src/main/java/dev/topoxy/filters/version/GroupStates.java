@@ -52,7 +52,7 @@ final class GroupStates {
                         .map(rejection -> state == DescriptionState.STORED
                                 ? "an earlier description is stored, and the latest one was rejected: " + rejection
                                 : rejection)
-                        .orElseGet(() -> state.reason(origin, seen, view.isPresent())),
+                        .orElseGet(() -> state.reason(origin, seen, view)),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)

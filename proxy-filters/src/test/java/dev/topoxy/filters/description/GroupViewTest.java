@@ -17,6 +17,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -123,6 +127,67 @@ class GroupViewTest {
         group.sourceTopic = "in";
         send(group.push("m1"), 0);
         assertThat(view().rejection()).isEmpty();
+    }
+
+    @Test
+    void a_description_that_the_plugin_finds_invalid_is_displayed_with_its_reason() {
+        service.requiresPush = topology -> true;
+        service.set = topology -> CompletableFuture.failedFuture(new InvalidRequestException("Name all stores."));
+        send(group.join("m1"), 1);
+
+        new ScriptedConnection(broker, filters).send(group.push("m1"), 0).join();
+
+        assertThat(view().rejection()).contains("Name all stores.");
+        assertThat(view().sinceRequest()).isEmpty();
+        assertThat(events).containsExactly("requested", "received", "rejected INVALID_REQUEST");
+    }
+
+    @Test
+    void a_failed_check_is_displayed_only_while_the_group_waits_for_the_push_of_a_member() {
+        service.requiresPush = topology -> true;
+        send(group.join("m1"), 1);
+        send(group.push("stranger"), 0);
+        assertThat(view().rejection()).isEmpty();
+
+        send(group.push("m1").setTopologyEpoch(7), 0);
+        assertThat(view().rejection().orElseThrow()).startsWith("Topology epoch 7 does not match");
+
+        send(group.push("m1"), 0);
+        send(group.push("m1").setTopologyEpoch(7), 0);
+        assertThat(view().rejection()).isEmpty();
+    }
+
+    @Test
+    void a_rejected_replacement_does_not_make_the_stored_description_count_as_missing() {
+        send(group.join("m1"), 1);
+        send(group.push("m1"), 0);
+        group.sourceTopic = "x".repeat(MAX_BYTES);
+        send(group.push("m1"), 0);
+
+        assertThat(view().rejection()).isPresent();
+        assertThat(registry.streams().isPushOutstanding("g1"))
+                .as("new instances would not be asked")
+                .isFalse();
+    }
+
+    @Test
+    void the_answers_of_a_broker_with_a_plugin_are_displayed() {
+        StubBroker withPlugin = StubBroker.kafka44();
+        group.on(withPlugin);
+        var answer = new StreamsGroupTopologyDescriptionUpdateResponseData()
+                .setErrorCode(Errors.INVALID_REQUEST.code())
+                .setErrorMessage("Name all stores.");
+        withPlugin.respond(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, request -> answer);
+        ScriptedConnection member = new ScriptedConnection(withPlugin, filters);
+        member.send(group.join("m1"), 1).join();
+
+        member.send(group.push("m1"), 0).join();
+        assertThat(view().rejection()).contains("Name all stores.");
+
+        answer.setErrorCode(Errors.NONE.code());
+        member.send(group.push("m1"), 0).join();
+        assertThat(view().rejection()).isEmpty();
+        // NEW
     }
 
     @Test

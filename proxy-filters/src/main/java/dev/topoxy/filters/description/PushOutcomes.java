@@ -1,0 +1,59 @@
+package dev.topoxy.filters.description;
+
+import dev.topoxy.core.filter.Call;
+import java.util.Optional;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Records what became of each push, for the state of its group and for metrics. Each method returns the response. */
+final class PushOutcomes {
+
+    private final TopologyDescriptionFilters cluster;
+
+    PushOutcomes(TopologyDescriptionFilters cluster) {
+        this.cluster = cluster;
+    }
+
+    StreamsGroupTopologyDescriptionUpdateResponseData stored(PushHeader push) {
+        cluster.groups().streams().pushed(push.groupId(), Optional.empty());
+        cluster.listener().pushStored();
+        return new StreamsGroupTopologyDescriptionUpdateResponseData();
+    }
+
+    /** Records that a member's description is invalid, or that the store or plugin has not taken it. */
+    StreamsGroupTopologyDescriptionUpdateResponseData notStored(PushHeader push, Throwable failure, Call call) {
+        showRejection(push, PushErrorMapping.of(failure));
+        return PushErrorMapping.respond(push, failure, call, cluster.listener());
+    }
+
+    /** Records a failed check. Most say nothing about the group, unless it waits for the push of this member. */
+    StreamsGroupTopologyDescriptionUpdateResponseData failedCheck(PushHeader push, Throwable failure, Call call) {
+        ApiError error = PushErrorMapping.of(failure);
+        boolean isAwaited = cluster.member(push, call).isPresent()
+                && cluster.groups().streams().isPushOutstanding(push.groupId());
+        if (isAwaited || error.is(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED)) {
+            showRejection(push, error);
+        }
+        return PushErrorMapping.respond(push, failure, call, cluster.listener());
+    }
+
+    /** Records the response of a broker that has a plugin of its own. */
+    StreamsGroupTopologyDescriptionUpdateResponseData answeredByBroker(
+            PushHeader push, StreamsGroupTopologyDescriptionUpdateResponseData response, Call call) {
+        ApiError error = new ApiError(response.errorCode(), response.errorMessage());
+        if (error.isSuccess()) {
+            cluster.groups().streams().storedByBroker(push.groupId());
+            return response;
+        }
+        cluster.listener().pushRejected(error.error());
+        if (cluster.member(push, call).isPresent()) {
+            showRejection(push, error);
+        }
+        return response;
+    }
+
+    private void showRejection(PushHeader push, ApiError error) {
+        cluster.groups().streams().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
+    }
+}
