@@ -60,7 +60,7 @@
                         </goals>
                         <configuration>
                             <includes>
-                                <include>dev/topoxy/filters/cluster/StubbedModel*</include>
+                                <include>dev/topoxy/filters/monitor/StubbedModel*</include>
                                 <include>dev/topoxy/filters/recording/**</include>
                                 <include>dev/topoxy/filters/testkit/**</include>
                             </includes>

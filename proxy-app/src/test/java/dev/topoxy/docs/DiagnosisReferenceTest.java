@@ -3,11 +3,11 @@ package dev.topoxy.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.json.Records;
-import dev.topoxy.filters.application.MemberState;
-import dev.topoxy.filters.application.PartitionState;
-import dev.topoxy.filters.application.Patience;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.risk.Risk;
+import dev.topoxy.filters.monitor.model.application.MemberState;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.model.application.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

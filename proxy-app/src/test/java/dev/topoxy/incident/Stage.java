@@ -2,7 +2,7 @@ package dev.topoxy.incident;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.incident.Setup.Route;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.Coordinators;

@@ -2,10 +2,10 @@ package dev.topoxy.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.description.store.kafka.FleetTopic;
-import dev.topoxy.filters.description.store.kafka.FleetTransport;
-import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.monitor.share.transport.FleetTopic;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.monitor.share.transport.Interest;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;

@@ -2,12 +2,12 @@ package dev.topoxy.bench;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.topoxy.filters.description.store.kafka.FleetTopic;
-import dev.topoxy.filters.description.store.kafka.FleetTransport;
-import dev.topoxy.filters.description.store.kafka.Interest;
 import dev.topoxy.filters.description.store.kafka.ProxiedCluster;
+import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.filters.monitor.share.transport.FleetTopic;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.monitor.share.transport.Interest;
 import dev.topoxy.filters.support.KafkaAccess;
-import dev.topoxy.filters.telemetry.TelemetrySettings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.filters.version.DescriptionState;
+import dev.topoxy.filters.coordinator.version.DescriptionState;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.coordinator.version.Group;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.TopologySummary;
 import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.filters.version.Group;
-import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.NotAvailableException;
-import dev.topoxy.filters.version.TopologySummary;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.filters.version.UsedNames;
+import dev.topoxy.filters.coordinator.version.UsedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
-import dev.topoxy.filters.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.filters.version.GroupCatalog;
-import dev.topoxy.filters.version.NotAvailableException;
-import dev.topoxy.filters.version.UsedNames;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.UsedNames;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;

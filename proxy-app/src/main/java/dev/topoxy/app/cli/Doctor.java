@@ -6,7 +6,7 @@ import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.description.store.kafka.TopicCheck;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.core.log.LogText;
-import dev.topoxy.filters.version.Publication;
+import dev.topoxy.filters.coordinator.version.Publication;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.cli.CommandLine;

@@ -6,7 +6,7 @@ import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.TaskCount;
 import dev.topoxy.app.api.MemberDetails;
-import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

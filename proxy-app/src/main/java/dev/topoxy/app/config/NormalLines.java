@@ -1,8 +1,8 @@
 package dev.topoxy.app.config;
 
-import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.risk.Risk;
+import dev.topoxy.filters.monitor.model.application.Application;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -2,10 +2,10 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.app.config.ValueType.ListOf;
 import dev.topoxy.app.config.ValueType.Single;
-import dev.topoxy.filters.application.Norm;
-import dev.topoxy.filters.application.Norms;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.risk.Risk;
+import dev.topoxy.filters.monitor.model.application.Norm;
+import dev.topoxy.filters.monitor.model.application.Norms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

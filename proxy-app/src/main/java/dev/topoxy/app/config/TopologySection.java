@@ -12,7 +12,7 @@ import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.PluginLoader;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;

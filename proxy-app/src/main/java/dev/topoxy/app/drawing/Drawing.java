@@ -3,7 +3,7 @@ package dev.topoxy.app.drawing;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.drawing.Diagram.Mark;
-import dev.topoxy.filters.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.NotAvailableException;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.topoxy.app.drawing.Graph.Box;
 import dev.topoxy.app.drawing.Graph.Link;
 import dev.topoxy.app.drawing.Graph.Port;
 import dev.topoxy.app.drawing.Graph.Text;
-import dev.topoxy.filters.version.NotAvailableException;
+import dev.topoxy.filters.coordinator.version.NotAvailableException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.version.DescriptionState;
-import dev.topoxy.filters.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.DescriptionState;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import java.util.Map;
 
 /** Reports the groups of a cluster by state, their problems by kind, and the content and lag of its store. */

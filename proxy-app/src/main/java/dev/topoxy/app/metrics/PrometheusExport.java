@@ -1,16 +1,16 @@
 package dev.topoxy.app.metrics;
 
-import dev.topoxy.filters.activity.ThreadActivity;
-import dev.topoxy.filters.alert.ChatText;
-import dev.topoxy.filters.alert.PageLinks;
-import dev.topoxy.filters.application.GroupOffsets;
-import dev.topoxy.filters.application.PartitionOffsets;
-import dev.topoxy.filters.application.TaskTime;
-import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.diagnosis.Problem.Kind;
-import dev.topoxy.filters.telemetry.ApplicationMetrics;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.model.application.TaskTime;
+import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.filters.monitor.report.alert.ChatText;
+import dev.topoxy.filters.monitor.report.alert.PageLinks;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.KafkaAccess;
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.topoxy.app.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.coordinator.version.Publication;
 import dev.topoxy.filters.topology.TopologyVersion;
-import dev.topoxy.filters.version.Publication;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;

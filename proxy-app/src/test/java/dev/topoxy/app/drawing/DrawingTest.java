@@ -9,7 +9,7 @@ import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
-import dev.topoxy.filters.alert.ChatText;
+import dev.topoxy.filters.monitor.report.alert.ChatText;
 import dev.topoxy.filters.testkit.RandomTopology;
 import dev.topoxy.filters.testkit.Topologies;
 import java.io.PrintWriter;

@@ -1,12 +1,12 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.alert.PageLinks;
-import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.cluster.StubbedModel;
-import dev.topoxy.filters.group.GroupRegistry;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.State;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.StreamProcess;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.StubbedModel;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.State;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
+import dev.topoxy.filters.monitor.report.alert.PageLinks;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.GlobalTables;
 import dev.topoxy.filters.testkit.ReportedMetrics;

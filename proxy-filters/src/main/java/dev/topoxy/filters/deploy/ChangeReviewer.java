@@ -9,7 +9,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupQueries;
-import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyNames;

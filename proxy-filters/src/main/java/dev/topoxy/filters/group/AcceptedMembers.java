@@ -55,11 +55,11 @@ public final class AcceptedMembers {
 
     private final BoundedMap<Key, Standing> members;
 
-    AcceptedMembers(HeapShare share, LongSupplier nanoTime) {
+    public AcceptedMembers(HeapShare share, LongSupplier nanoTime) {
         members = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    void add(MemberEvent.Accepted event) {
+    public void add(MemberEvent.Accepted event) {
         Key key = Key.of(event.origin());
         Standing known = members.use(key);
         Standing before = known == null ? Standing.NEW : known;
@@ -70,7 +70,7 @@ public final class AcceptedMembers {
     }
 
     /** Removes a member that has left or was rejected. Returns whether it was accepted on this connection before. */
-    boolean remove(Origin origin) {
+    public boolean remove(Origin origin) {
         Key key = Key.of(origin);
         boolean known = members.get(key) != null;
         members.remove(key);

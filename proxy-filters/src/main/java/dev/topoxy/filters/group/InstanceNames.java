@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * Names application instances so that people recognise them: by {@code application.server}, {@code group.instance.id},
  * the configured {@code client.id} or the address, in this order.
  */
-final class InstanceNames {
+public final class InstanceNames {
 
     private static final Pattern THREAD = Pattern.compile("(.+)-StreamThread-(\\d{1,9})(-consumer)?");
 
@@ -117,7 +117,7 @@ final class InstanceNames {
     }
 
     /** Returns the members, of which those with the same name but different processes are renamed. */
-    static List<Member> distinct(List<Member> members) {
+    public static List<Member> distinct(List<Member> members) {
         Map<String, Function<Member, String>> names = members.stream()
                 .collect(Collectors.groupingBy(
                         Member::instance, Collectors.collectingAndThen(Collectors.toList(), InstanceNames::among)));
@@ -128,7 +128,7 @@ final class InstanceNames {
     }
 
     /** Returns the rebalances, in which members that are still there have their current names. */
-    static List<Rebalance> current(List<Rebalance> rebalances, List<Member> members) {
+    public static List<Rebalance> current(List<Rebalance> rebalances, List<Member> members) {
         Map<String, String> names = members.stream().collect(Collectors.toMap(Member::id, Member::instance));
         return rebalances.stream()
                 .map(each -> !each.members().isEmpty() && names.keySet().containsAll(each.members())
@@ -141,7 +141,7 @@ final class InstanceNames {
     }
 
     /** Returns how to name members that have the same name, so that their processes stay apart. */
-    static Function<Member, String> among(List<Member> namesakes) {
+    public static Function<Member, String> among(List<Member> namesakes) {
         if (namesakes.size() == 1) {
             return Member::instance;
         }

@@ -45,13 +45,13 @@ public record Member(
         Optional<Instant> joiningSince) {
 
     /** Maximum length of a name. Longer ones are cut off. */
-    static final int MAX_CHARS = 200;
+    public static final int MAX_CHARS = 200;
 
     /** The longest session timeout that brokers allow by default for the newer protocols, which do not send it. */
-    static final Duration ASSUMED_SESSION_TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration ASSUMED_SESSION_TIMEOUT = Duration.ofMinutes(1);
 
     /** The default of {@code max.poll.interval.ms}. */
-    static final Duration ASSUMED_REBALANCE_TIMEOUT = Duration.ofMinutes(5);
+    public static final Duration ASSUMED_REBALANCE_TIMEOUT = Duration.ofMinutes(5);
 
     public static Builder builder(String id, String clientId, String address, Instant lastSeen) {
         return new Builder(id, clientId, address, lastSeen);
@@ -95,7 +95,7 @@ public record Member(
     }
 
     /** Returns this member, completed with what it has said about itself. */
-    Member with(Profile profile) {
+    public Member with(Profile profile) {
         Optional<String> staticId = profile.instanceId().map(Member::shortened).or(() -> instanceId);
         Optional<String> server = profile.endpoint().map(Member::shortened).or(() -> endpoint);
         return toBuilder()
@@ -121,7 +121,7 @@ public record Member(
         return !instance.equals(InstanceNames.withoutHost(clientId, address, instanceId, endpoint));
     }
 
-    Work work() {
+    public Work work() {
         return new Work(tasks, partitions);
     }
 

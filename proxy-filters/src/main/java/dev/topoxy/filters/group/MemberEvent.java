@@ -46,7 +46,7 @@ public sealed interface MemberEvent {
                     origin, epoch, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
         }
 
-        boolean hasNews() {
+        public boolean hasNews() {
             return join.isPresent() || assignment.isPresent() || owned.isPresent();
         }
 
@@ -68,7 +68,7 @@ public sealed interface MemberEvent {
     /** The coordinator has rejected a request. Any client can cause this in the name of any member. */
     record Rejected(Origin origin, Errors error) implements MemberEvent {
         /** Returns whether the sender now releases its tasks and joins again. */
-        boolean endsMembership() {
+        public boolean endsMembership() {
             return error == Errors.UNKNOWN_MEMBER_ID
                     || error == Errors.FENCED_MEMBER_EPOCH
                     || error == Errors.GROUP_ID_NOT_FOUND;
@@ -104,7 +104,7 @@ public sealed interface MemberEvent {
         public static final Profile UNKNOWN =
                 new Profile(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
-        static Profile ofConsumer(Optional<String> instanceId, List<String> topics) {
+        public static Profile ofConsumer(Optional<String> instanceId, List<String> topics) {
             return new Profile(
                     Optional.empty(),
                     instanceId,
@@ -131,7 +131,7 @@ public sealed interface MemberEvent {
         }
 
         /** Returns what only one member can have at a time: the active tasks, or the partitions of a plain consumer. */
-        List<String> exclusive(GroupKind kind) {
+        public List<String> exclusive(GroupKind kind) {
             return (kind == GroupKind.STREAMS
                             ? tasks.map(Tasks::active)
                             : partitions.filter(own -> !own.shared()).map(Partitions::names))
@@ -143,7 +143,7 @@ public sealed interface MemberEvent {
         }
 
         /** Returns this work without that which another member has got. */
-        Work without(Work taken) {
+        public Work without(Work taken) {
             return new Work(
                     tasks.map(own -> own.withoutActive(taken.exclusive(GroupKind.STREAMS))),
                     partitions.map(own -> own.without(taken.partitions.orElse(Partitions.NONE))));

@@ -47,7 +47,7 @@ public record Partitions(Map<String, List<Integer>> byTopic, boolean shared) {
                         TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList()))));
     }
 
-    Partitions asShared() {
+    public Partitions asShared() {
         return new Partitions(byTopic, true);
     }
 
@@ -55,7 +55,7 @@ public record Partitions(Map<String, List<Integer>> byTopic, boolean shared) {
         return Collections.binarySearch(byTopic.getOrDefault(topic, List.of()), partition) >= 0;
     }
 
-    boolean overlaps(Partitions others) {
+    public boolean overlaps(Partitions others) {
         for (Map.Entry<String, List<Integer>> topic : byTopic.entrySet()) {
             List<Integer> theirs = others.byTopic.getOrDefault(topic.getKey(), List.of());
             for (Integer number : topic.getValue()) {

@@ -82,12 +82,12 @@ public record Rebalance(
         return new Rebalance(number, time, cause, members, names, interruptions, trigger);
     }
 
-    Rebalance withNumber(int other) {
+    public Rebalance withNumber(int other) {
         return new Rebalance(other, time, cause, members, instances, interruptions, trigger);
     }
 
     /** Returns this rebalance merged with the later observations of another proxy. */
-    Rebalance and(Rebalance other) {
+    public Rebalance and(Rebalance other) {
         return new Rebalance(
                 number,
                 time,

@@ -31,7 +31,7 @@ public final class StreamsGroups {
     private final ToIntFunction<String> memberCount;
     private final LongSupplier nanoTime;
 
-    StreamsGroups(
+    public StreamsGroups(
             HeapShare share, long maxPartialTopologyBytes, ToIntFunction<String> memberCount, LongSupplier nanoTime) {
         this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
         this.maxPartialTopologyBytes = maxPartialTopologyBytes;
@@ -40,7 +40,7 @@ public final class StreamsGroups {
     }
 
     /** Records that the coordinator has accepted a heartbeat for the group. */
-    void seen(String groupId) {
+    public void seen(String groupId) {
         TrackedGroup group = groups.use(groupId);
         if (group == null) {
             change(groupId, added -> {});
@@ -137,7 +137,7 @@ public final class StreamsGroups {
         return find(groupId).map(group -> group.view(groupId, nanoTime.getAsLong(), memberCount.applyAsInt(groupId)));
     }
 
-    void remove(String groupId) {
+    public void remove(String groupId) {
         groups.remove(groupId);
     }
 

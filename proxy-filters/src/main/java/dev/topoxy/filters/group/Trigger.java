@@ -40,7 +40,7 @@ public enum Trigger {
     }
 
     /** Returns whether a member that joins again with this trigger starts a rebalance. */
-    boolean startsRebalance() {
+    public boolean startsRebalance() {
         return !isArrival() && this != UNKNOWN && this != BYSTANDER && this != HANDOVER;
     }
 }

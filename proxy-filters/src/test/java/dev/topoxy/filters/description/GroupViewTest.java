@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;

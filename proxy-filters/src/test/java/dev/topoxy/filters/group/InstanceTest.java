@@ -3,6 +3,7 @@ package dev.topoxy.filters.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Mark.Fault;
 import dev.topoxy.filters.replay.Plan.Disturbance;

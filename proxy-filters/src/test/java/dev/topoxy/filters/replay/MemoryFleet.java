@@ -1,8 +1,8 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.description.store.kafka.FleetTopic;
-import dev.topoxy.filters.description.store.kafka.FleetTransport;
-import dev.topoxy.filters.description.store.kafka.Interest;
+import dev.topoxy.filters.monitor.share.transport.FleetTopic;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.monitor.share.transport.Interest;
 import dev.topoxy.filters.recording.Recording;
 import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
 import java.time.Duration;

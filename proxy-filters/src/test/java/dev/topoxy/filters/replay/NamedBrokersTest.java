@@ -2,7 +2,7 @@ package dev.topoxy.filters.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Recording;
 import java.util.ArrayList;

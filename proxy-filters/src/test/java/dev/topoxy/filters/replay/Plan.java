@@ -1,6 +1,6 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.Mark.ProxyRestart;
 import dev.topoxy.filters.recording.Recording;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.activity.Activity;
-import dev.topoxy.filters.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.activity.Activity;
+import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.wire.ApiVersionRange;
-import dev.topoxy.filters.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.recording.Truth;
 import dev.topoxy.filters.testkit.TestConnection;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.diagnosis.ErrorText;
-import dev.topoxy.filters.traffic.RejectedClient;
+import dev.topoxy.filters.monitor.judge.diagnosis.ErrorText;
+import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package dev.topoxy.filters.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.Restore;
-import dev.topoxy.filters.application.Restore.Reason;
-import dev.topoxy.filters.application.Restore.Role;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.Restore;
+import dev.topoxy.filters.monitor.model.application.Restore.Reason;
+import dev.topoxy.filters.monitor.model.application.Restore.Role;
 import dev.topoxy.filters.recording.Mark;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.topoxy.filters.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Mark.Fault;
 import dev.topoxy.filters.recording.Recording;

@@ -1,8 +1,8 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.cluster.ClusterModel;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.ClusterModel;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.filters.testkit.TestModel;

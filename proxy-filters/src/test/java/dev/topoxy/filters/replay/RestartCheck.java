@@ -1,9 +1,9 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.cluster.Applications.Status;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.diagnosis.Problem.Kind;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.Applications.Status;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.Mark.Fault;
 import dev.topoxy.filters.recording.Recording;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.application.Application;
-import dev.topoxy.filters.application.PartitionOffsets;
-import dev.topoxy.filters.cluster.Applications;
-import dev.topoxy.filters.cluster.Applications.Status;
-import dev.topoxy.filters.diagnosis.Problem;
-import dev.topoxy.filters.diagnosis.Problem.Severity;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Applications.Status;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Severity;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.recording.Mark.Quantity;
-import dev.topoxy.filters.telemetry.ApplicationMetrics.Direction;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;

@@ -1,8 +1,8 @@
 package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.fleet.Fleet;
-import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import java.time.Duration;
 
 /** Fleets for tests of single parts. */

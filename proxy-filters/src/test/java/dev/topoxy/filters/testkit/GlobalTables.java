@@ -1,10 +1,10 @@
 package dev.topoxy.filters.testkit;
 
-import dev.topoxy.filters.application.WaitSource;
-import dev.topoxy.filters.restore.ChangelogReader;
-import dev.topoxy.filters.restore.ChangelogReader.Owner;
-import dev.topoxy.filters.restore.ChangelogReader.Read;
-import dev.topoxy.filters.restore.GroupReaders;
+import dev.topoxy.filters.monitor.model.application.WaitSource;
+import dev.topoxy.filters.monitor.model.restore.ChangelogReader;
+import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Owner;
+import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Read;
+import dev.topoxy.filters.monitor.model.restore.GroupReaders;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

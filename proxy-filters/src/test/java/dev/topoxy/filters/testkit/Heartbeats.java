@@ -1,8 +1,8 @@
 package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.log.ConnectionId;
-import dev.topoxy.filters.group.GroupRegistry;
 import dev.topoxy.filters.group.StreamsObserver;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;

@@ -18,7 +18,7 @@ import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.InstantSource;
 import java.util.List;

@@ -2,24 +2,24 @@ package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
-import dev.topoxy.filters.application.Norms;
-import dev.topoxy.filters.cluster.ClusterModel;
-import dev.topoxy.filters.cluster.ModelSettings;
-import dev.topoxy.filters.cluster.ModelSetup;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.description.store.kafka.FleetTransport;
-import dev.topoxy.filters.discovery.Brokers;
-import dev.topoxy.filters.fleet.Mode;
-import dev.topoxy.filters.offset.AdminConnection;
-import dev.topoxy.filters.offset.AdminQueries;
-import dev.topoxy.filters.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.ClusterModel;
+import dev.topoxy.filters.monitor.ModelSettings;
+import dev.topoxy.filters.monitor.ModelSetup;
+import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.filters.monitor.model.discovery.Brokers;
+import dev.topoxy.filters.monitor.observe.offset.AdminConnection;
+import dev.topoxy.filters.monitor.observe.offset.AdminQueries;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.filters.telemetry.TelemetryListener;
-import dev.topoxy.filters.telemetry.TelemetrySettings;
-import dev.topoxy.filters.version.TopologySummaryCache;
 import java.util.Optional;
 
 /** Builds the model that the program runs. By default it is a gateway that is alone, has no store, and asks no broker. */

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** The bytes of a field that arrives in chunks. Of a large one, it keeps the beginning and the last few bytes. */
-final class Capture {
+public final class Capture {
 
     /** Enough for the partitions and tasks of any one member. */
     private static final int MAX_BYTES = 128 * 1024;
@@ -18,7 +18,7 @@ final class Capture {
     private int length;
     private long received;
 
-    void append(ByteBuf chunk, int from, int to) {
+    public void append(ByteBuf chunk, int from, int to) {
         received += to - from;
         int fitting = Math.min(to - from, MAX_BYTES - length);
         if (length + fitting > bytes.length) {
@@ -34,7 +34,7 @@ final class Capture {
     }
 
     /** Returns the field, unless some of its chunks were missed. The next chunk starts another one. */
-    Optional<ByteBuffer> take(long fieldLength) {
+    public Optional<ByteBuffer> take(long fieldLength) {
         Optional<ByteBuffer> field =
                 received == fieldLength ? Optional.of(ByteBuffer.wrap(bytes, 0, length)) : Optional.empty();
         bytes = NONE;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 public final class ClassicDescription {
 
     /** The protocol type of consumers, as opposed to that of Kafka Connect or a schema registry. */
-    static final String CONSUMER_TYPE = "consumer";
+    public static final String CONSUMER_TYPE = "consumer";
 
     private static final String STABLE = "Stable";
 

@@ -19,10 +19,10 @@ import org.apache.kafka.common.TopicPartition;
  * @param partitions the partitions, sorted by topic and number
  * @param streams what Kafka Streams has added; empty for other consumers and for unknown versions
  */
-record MemberAssignment(List<TopicPartition> partitions, Optional<StreamsData> streams) {
+public record MemberAssignment(List<TopicPartition> partitions, Optional<StreamsData> streams) {
 
     /** The size of the error code and the time of the next rebalance, with which an assignment of Kafka Streams ends. */
-    static final int TAIL_BYTES = Integer.BYTES + Long.BYTES;
+    public static final int TAIL_BYTES = Integer.BYTES + Long.BYTES;
 
     static final int SHUTDOWN_REQUESTED = 4;
 
@@ -45,7 +45,7 @@ record MemberAssignment(List<TopicPartition> partitions, Optional<StreamsData> s
      * Decodes a {@code ConsumerProtocolAssignment}. Bytes may be missing between the tasks and the last
      * {@link #TAIL_BYTES}. They list the partitions of all hosts, which are most of a large assignment.
      */
-    static Optional<MemberAssignment> decode(ByteBuffer bytes, GroupKind kind) {
+    public static Optional<MemberAssignment> decode(ByteBuffer bytes, GroupKind kind) {
         if (!bytes.hasRemaining()) {
             // Some libraries send nothing to a member without partitions.
             return Optional.of(new MemberAssignment(List.of(), Optional.empty()));
@@ -102,24 +102,24 @@ record MemberAssignment(List<TopicPartition> partitions, Optional<StreamsData> s
         return chars == 0 ? id : in.next(Character.BYTES * chars).asCharBuffer() + "__" + id;
     }
 
-    Work work() {
+    public Work work() {
         return new Work(
                 streams.map(data -> Tasks.ofIds(data.active, data.standby)), Optional.of(Partitions.of(partitions)));
     }
 
     /** Returns whether a task is held back until its owner has released it, so that another round follows at once. */
-    boolean needsHandover() {
+    public boolean needsHandover() {
         return streams.filter(data -> data.nextRebalance == 0).isPresent();
     }
 
-    Optional<Instant> nextProbe() {
+    public Optional<Instant> nextProbe() {
         return streams.map(StreamsData::nextRebalance)
                 .filter(time -> time > 0 && time < LAST_TIME)
                 .map(Instant::ofEpochMilli);
     }
 
     /** Returns the leader's error in the terms of the streams protocol. Empty if this is no assignment of tasks. */
-    Optional<List<Status>> statuses() {
+    public Optional<List<Status>> statuses() {
         return streams.map(data -> switch (data.errorCode) {
             case 0 -> List.of();
             case SOURCE_TOPIC_MISSING -> List.of(new Status(Status.Kind.MISSING_SOURCE_TOPICS, ""));

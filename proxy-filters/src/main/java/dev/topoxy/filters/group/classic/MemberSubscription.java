@@ -16,13 +16,13 @@ import java.util.UUID;
  * @param ownsPartitions whether it keeps partitions during the rebalance; consumers with an eager assignor do not
  * @param streams what Kafka Streams has added; empty for other consumers and for unknown versions
  */
-record MemberSubscription(List<String> topics, boolean ownsPartitions, Optional<StreamsData> streams) {
+public record MemberSubscription(List<String> topics, boolean ownsPartitions, Optional<StreamsData> streams) {
 
     /** The name of Kafka Streams' assignor. */
-    static final String STREAMS_ASSIGNOR = "stream";
+    public static final String STREAMS_ASSIGNOR = "stream";
 
     /** Stands for a subscription that could not be read. It does not claim that work has stopped. */
-    static final MemberSubscription UNKNOWN = new MemberSubscription(List.of(), true, Optional.empty());
+    public static final MemberSubscription UNKNOWN = new MemberSubscription(List.of(), true, Optional.empty());
 
     static final int MAX_TOPICS = 5_000;
 
@@ -37,12 +37,12 @@ record MemberSubscription(List<String> topics, boolean ownsPartitions, Optional<
     record StreamsData(String processId, Optional<String> endpoint, boolean requestsShutdown) {}
 
     /** Returns what the members of a group with this assignor are. */
-    static GroupKind kind(String assignor) {
+    public static GroupKind kind(String assignor) {
         return assignor.equals(STREAMS_ASSIGNOR) ? GroupKind.STREAMS : GroupKind.CONSUMER;
     }
 
     /** Decodes a {@code ConsumerProtocolSubscription}. Later versions only append fields. */
-    static Optional<MemberSubscription> decode(ByteBuffer bytes, GroupKind kind) {
+    public static Optional<MemberSubscription> decode(ByteBuffer bytes, GroupKind kind) {
         return UserData.decode(bytes, in -> {
             int version = in.int16();
             UserData.check(version >= 0);
@@ -98,12 +98,12 @@ record MemberSubscription(List<String> topics, boolean ownsPartitions, Optional<
         }
     }
 
-    Profile profile(Optional<String> instanceId) {
+    public Profile profile(Optional<String> instanceId) {
         return new Profile(
                 streams.map(StreamsData::processId), instanceId, streams.flatMap(StreamsData::endpoint), topics);
     }
 
-    boolean requestsShutdown() {
+    public boolean requestsShutdown() {
         return streams.filter(StreamsData::requestsShutdown).isPresent();
     }
 }

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
  * Sums up the subscriptions and assignments of one round, member by member, without keeping them. It can be measured
  * quickly while it grows. Not thread-safe.
  */
-final class Survey {
+public final class Survey {
 
     private static final int MAX_SUBSCRIPTIONS = 8;
     private static final int MAX_NAMED_MEMBERS = 20;
@@ -46,7 +46,7 @@ final class Survey {
     private Optional<Instant> nextProbe = Optional.empty();
 
     /** Adds a member of the group. */
-    void add(String memberId, Optional<MemberSubscription> subscription) {
+    public void add(String memberId, Optional<MemberSubscription> subscription) {
         members++;
         subscription
                 .flatMap(MemberSubscription::streams)
@@ -69,7 +69,7 @@ final class Survey {
     }
 
     /** Adds the assignment of a member. */
-    void add(MemberAssignment assignment) {
+    public void add(MemberAssignment assignment) {
         assignment.streams().filter(data -> data.errorCode() == 0).ifPresent(data -> {
             settled += assignment.needsHandover() ? 0 : 1;
             nextProbe = nextProbe.or(assignment::nextProbe);
@@ -96,7 +96,7 @@ final class Survey {
         }
     }
 
-    Roster roster(int generation, GroupKind kind, List<Roster.Entry> entries) {
+    public Roster roster(int generation, GroupKind kind, List<Roster.Entry> entries) {
         return new Roster(generation, kind, processes.size() + plainMembers, entries, nextProbe);
     }
 
@@ -104,7 +104,7 @@ final class Survey {
      * Returns the layout after this round. Tasks that move are missing from a round, and a failed one has none. So only a
      * finished round of all members replaces a complete layout. Other surveys add to one that is not complete.
      */
-    ClassicLayout layout(Optional<ClassicLayout> before, Optional<Round> round, Instant now) {
+    public ClassicLayout layout(Optional<ClassicLayout> before, Optional<Round> round, Instant now) {
         List<ClassicLayout.Subscription> subscribed = members == 0
                 ? before.map(ClassicLayout::subscriptions).orElse(List.of())
                 : subscriptions.values().stream()

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * but the consumer also remembers those of brokers that have fallen silent. So they only count if the consumer's metrics
  * show a new response from each leader. Not thread-safe.
  */
-final class EndOffsets {
+public final class EndOffsets {
 
     private final Consumer<?, ?> consumer;
     private final String topic;
@@ -24,7 +24,7 @@ final class EndOffsets {
     /** The number of responses at the last call, by Kafka's name for the connection. */
     private Map<String, Object> responses = Map.of();
 
-    EndOffsets(Consumer<?, ?> consumer, String topic) {
+    public EndOffsets(Consumer<?, ?> consumer, String topic) {
         this.consumer = consumer;
         this.topic = topic;
     }
@@ -34,7 +34,7 @@ final class EndOffsets {
      *
      * @throws org.apache.kafka.common.errors.TimeoutException if a leader has to be asked, and does not respond
      */
-    Map<TopicPartition, Long> current(Duration timeout) {
+    public Map<TopicPartition, Long> current(Duration timeout) {
         Map<String, Object> before = responses;
         responses = countResponses();
         Map<TopicPartition, Long> ends = new HashMap<>();

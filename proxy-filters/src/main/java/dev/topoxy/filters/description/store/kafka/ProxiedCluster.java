@@ -31,7 +31,7 @@ public final class ProxiedCluster {
         this.access = access;
     }
 
-    KafkaAccess access() {
+    public KafkaAccess access() {
         return access;
     }
 
@@ -83,13 +83,13 @@ public final class ProxiedCluster {
     }
 
     /** Adds the header that names this cluster to a record that is about to be written. */
-    ProducerRecord<String, byte[]> label(ProducerRecord<String, byte[]> record) {
+    public ProducerRecord<String, byte[]> label(ProducerRecord<String, byte[]> record) {
         record.headers().add(TopicRecord.CLUSTER, id.getBytes(StandardCharsets.UTF_8));
         return record;
     }
 
     /** Returns whether the record names another cluster. */
-    boolean isForeign(TopicRecord record) {
+    public boolean isForeign(TopicRecord record) {
         return record.clusterId().isPresent() && !record.clusterId().get().equals(id);
     }
 }

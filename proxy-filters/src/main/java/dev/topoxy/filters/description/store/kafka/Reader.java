@@ -3,7 +3,7 @@ package dev.topoxy.filters.description.store.kafka;
 import java.util.OptionalLong;
 
 /** Reads a {@link SharedTopic}. Not thread-safe, except for {@link #wakeUp}. */
-interface Reader extends AutoCloseable {
+public interface Reader extends AutoCloseable {
 
     /**
      * Passes the next record to the sink. Waits up to one second if there is none. Can be called again after a failure.

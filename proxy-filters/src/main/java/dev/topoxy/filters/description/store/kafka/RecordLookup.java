@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads single records of the topic. Lookups run one at a time, and each uses a separate fetch. Thread-safe. Blocks.
  */
-final class RecordLookup implements TopicDocuments.Records {
+public final class RecordLookup implements TopicDocuments.Records {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -34,7 +34,7 @@ final class RecordLookup implements TopicDocuments.Records {
     private @Nullable KafkaConsumer<String, byte[]> consumer;
     private boolean closed;
 
-    RecordLookup(TopicSettings settings) {
+    public RecordLookup(TopicSettings settings) {
         this.settings = settings;
     }
 
@@ -44,7 +44,7 @@ final class RecordLookup implements TopicDocuments.Records {
     }
 
     /** Reads a record, and stays at its partition. That keeps its batch in memory, and saves a request for metadata. */
-    Optional<TopicRecord> follow(int partition, long offset) {
+    public Optional<TopicRecord> follow(int partition, long offset) {
         return lookUp(partition, offset, false);
     }
 
@@ -61,7 +61,7 @@ final class RecordLookup implements TopicDocuments.Records {
     }
 
     /** Returns the ends of partitions. Unlike in a {@link Reader}, the request never waits behind a long fetch. */
-    Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return withConsumer(from -> from.endOffsets(partitions));
     }
 

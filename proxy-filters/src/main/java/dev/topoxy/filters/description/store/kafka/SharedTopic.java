@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * A topic that this process shares with other proxies. A dedicated thread sets up the topic, reads it and follows it.
  * The thread retries after every failure until {@link #close}. Thread-safe.
  */
-final class SharedTopic implements AutoCloseable {
+public final class SharedTopic implements AutoCloseable {
 
     /** For setting up the topic and for checking it. After a failure, both need a new admin client. */
     private static final Backoff SETUP_BACKOFF = Backoff.of(250, 30_000, 0.2);
@@ -71,7 +71,7 @@ final class SharedTopic implements AutoCloseable {
     private volatile boolean failed;
 
     /** Receives the records of the topic. */
-    interface Sink {
+    public interface Sink {
 
         /**
          * Handles a record. Records of a partition arrive in order. Runs on one thread, except for a written record
@@ -97,7 +97,7 @@ final class SharedTopic implements AutoCloseable {
     }
 
     /** Starts reading the whole topic as soon as the id of the cluster is known. */
-    SharedTopic(TopicSettings settings, ProxiedCluster cluster, Sink sink) {
+    public SharedTopic(TopicSettings settings, ProxiedCluster cluster, Sink sink) {
         this(settings, cluster, sink, records -> new TopicReader(settings, records));
     }
 
@@ -106,7 +106,7 @@ final class SharedTopic implements AutoCloseable {
      *
      * @param readers creates a reader that passes its records to the argument
      */
-    SharedTopic(
+    public SharedTopic(
             TopicSettings settings,
             ProxiedCluster cluster,
             Sink sink,
@@ -151,7 +151,7 @@ final class SharedTopic implements AutoCloseable {
      * Completes when all records that were in the topic at the start have been passed to the sink. Fails if this object
      * is closed first.
      */
-    CompletableFuture<Void> ready() {
+    public CompletableFuture<Void> ready() {
         return ready;
     }
 
@@ -188,7 +188,7 @@ final class SharedTopic implements AutoCloseable {
      *
      * @return the written record. Fails like {@link TopicWriter#write}
      */
-    CompletableFuture<TopicRecord> send(ProducerRecord<String, byte[]> record) {
+    public CompletableFuture<TopicRecord> send(ProducerRecord<String, byte[]> record) {
         return writer.write(record);
     }
 
@@ -196,7 +196,7 @@ final class SharedTopic implements AutoCloseable {
         return settings.isInProxiedCluster();
     }
 
-    String name() {
+    public String name() {
         return settings.topic();
     }
 

@@ -19,7 +19,7 @@ import org.apache.kafka.common.header.Headers;
  *     writer did not specify it
  * @param clusterId the cluster that the record belongs to; empty if the writer did not specify it
  */
-record TopicRecord(
+public record TopicRecord(
         String key,
         Optional<byte[]> value,
         int partition,
@@ -34,7 +34,7 @@ record TopicRecord(
     /** The name of the header that contains {@link #after}. */
     private static final String AFTER = "after";
 
-    static TopicRecord of(ConsumerRecord<String, byte[]> record) {
+    public static TopicRecord of(ConsumerRecord<String, byte[]> record) {
         return new TopicRecord(
                 record.key(),
                 Optional.ofNullable(record.value()),
@@ -57,7 +57,7 @@ record TopicRecord(
                 clusterId(record.headers()));
     }
 
-    TopicRecord withoutValue() {
+    public TopicRecord withoutValue() {
         return new TopicRecord(key, Optional.empty(), partition, offset, timestampMs, after, clusterId);
     }
 

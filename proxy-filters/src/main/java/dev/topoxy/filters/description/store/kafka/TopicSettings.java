@@ -40,7 +40,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * @param clusterId the id of the proxied cluster, if it is configured
  * @param access creates the clients, with the settings {@code admin}, {@code producer} and {@code consumer}
  */
-record TopicSettings(
+public record TopicSettings(
         Purpose purpose,
         String topic,
         int partitions,
@@ -73,7 +73,7 @@ record TopicSettings(
     static final String DEFAULT_FLEET_TOPIC = "__topoxy_fleet";
 
     /** With 200 applications, a sidecar then reads the pointers of four others. */
-    static final int PARTITIONS_FOR_SIDECARS = 50;
+    public static final int PARTITIONS_FOR_SIDECARS = 50;
 
     /** The age of metadata for clients that need not notice new partitions soon. */
     static final int QUIET_METADATA_AGE_MS = 180_000;
@@ -189,7 +189,7 @@ record TopicSettings(
                     Importance.LOW,
                     "Id of the proxied cluster. By default, the id that its brokers report.");
 
-    TopicSettings {
+    public TopicSettings {
         admin = Map.copyOf(admin);
         producer = Map.copyOf(producer);
         consumer = Map.copyOf(consumer);
@@ -265,7 +265,7 @@ record TopicSettings(
      *
      * @param forSidecars whether sidecars are known to read the topic
      */
-    static Optional<TopicSettings> fleet(Map<String, ?> configs, KafkaAccess cluster, boolean forSidecars) {
+    public static Optional<TopicSettings> fleet(Map<String, ?> configs, KafkaAccess cluster, boolean forSidecars) {
         var config = new AbstractConfig(DEFINITION, configs, false);
         String name = config.getString(FLEET_TOPIC);
         int partitions = config.getInt(FLEET_PARTITIONS);
@@ -295,7 +295,7 @@ record TopicSettings(
      * Returns the settings of a consumer whose fetches wait long for new records. A broker handles the requests of a
      * connection one by one, so all timeouts grow by that time.
      */
-    Map<String, Object> waitingConsumer(Duration fetchWait) {
+    public Map<String, Object> waitingConsumer(Duration fetchWait) {
         Map<String, Object> settings = new HashMap<>(consumer);
         settings.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Math.toIntExact(fetchWait.toMillis()));
         long waitMs = millis(settings, ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG);

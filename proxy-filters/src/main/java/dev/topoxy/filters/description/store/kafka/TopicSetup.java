@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>The admin client is created when it is needed, and kept until {@link #close}. Close it after a failure: it would
  * keep reconnecting, and only a new one reads changed key files.
  */
-final class TopicSetup implements AutoCloseable {
+public final class TopicSetup implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(TopicSetup.class);
 
@@ -137,7 +137,7 @@ final class TopicSetup implements AutoCloseable {
     }
 
     /** Returns the ids of the brokers whose replicas of the topic are out of sync. */
-    static CompletableFuture<List<Integer>> brokersOutOfSync(TopicSettings settings) {
+    public static CompletableFuture<List<Integer>> brokersOutOfSync(TopicSettings settings) {
         Admin admin = settings.access().admin(settings.admin());
         return admin.describeTopics(List.of(settings.topic()))
                 .allTopicNames()

@@ -18,9 +18,6 @@
  *
  * <p>After failures, the delay between attempts doubles, with jitter: up to 10 seconds for a connection, and up to 2
  * minutes after a rejected login or a missing permission.
- *
- * <p>Members and metrics go through a second topic, see {@code FleetLayout}. A gateway or viewer without groups writes
- * an empty record to it, to notice when it is cut off.
  */
 @NullMarked
 package dev.topoxy.filters.description.store.kafka;

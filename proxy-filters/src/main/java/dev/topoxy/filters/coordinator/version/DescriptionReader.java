@@ -1,0 +1,100 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.topology.TopologyMatch;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.slf4j.LoggerFactory;
+
+/** Unpacks stored descriptions within the limits of the admin port, and caches their summaries. Thread-safe. */
+public final class DescriptionReader {
+
+    private static final RateLimitedLog warnings =
+            new RateLimitedLog(LoggerFactory.getLogger(DescriptionReader.class), Duration.ofMinutes(1));
+
+    /** Lets one thread at a time create a summary, for which it holds a whole description. */
+    private static final Object READING = new Object();
+
+    private final String cluster;
+    private final TopologySummaryCache cache;
+
+    DescriptionReader(String cluster, TopologySummaryCache cache) {
+        this.cluster = cluster;
+        this.cache = cache;
+    }
+
+    /** Returns the summary of a group's current description, if it is cached. */
+    Optional<TopologySummary> cached(GroupSummary stored, CurrentVersion current) {
+        return cache.find(cluster, stored, current);
+    }
+
+    TopologySummary summarize(GroupDocument document, CurrentVersion current) {
+        DescriptionVersion version = current.in(document);
+        synchronized (READING) {
+            TopologySummary summary = TopologySummary.of(version, current.number(), runningDescription(version, 1));
+            cache.put(cluster, document.summary(), current, summary);
+            return summary;
+        }
+    }
+
+    /**
+     * Returns the description of a version. May block while it is decompressed.
+     *
+     * @param copies memory that the caller's work needs, as a multiple of the description's size
+     * @throws NotAvailableException if it cannot be decompressed, is too large for the heap, or is throttled
+     */
+    public StreamsGroupTopologyDescription description(DescriptionVersion version, int copies) {
+        if (!cache.mayRead(version, copies)) {
+            throw new NotAvailableException(
+                    "Requests for large topologies are throttled. Try again in a moment, or raise"
+                            + " limits.gc.pause.ms.per.minute.",
+                    true);
+        }
+        StreamsGroupTopologyDescription description;
+        try {
+            description = version.description();
+        } catch (RuntimeException e) {
+            throw failed(e);
+        }
+        if (copies * HeapSize.of(description) > cache.maxDescriptionBytes()) {
+            throw new NotAvailableException(
+                    "The description needs more memory than this request may use. Raise -Xmx.", false);
+        }
+        return description;
+    }
+
+    /** Like {@link #description}, but the sources with patterns have the topics that were seen to match. */
+    public StreamsGroupTopologyDescription runningDescription(DescriptionVersion version, int copies) {
+        StreamsGroupTopologyDescription description = description(version, copies);
+        return version.partialTopology()
+                .map(running -> TopologyMatch.withMatchedTopics(description, running))
+                .orElse(description);
+    }
+
+    /** Converts a failure of the store to one that can be shown to users. */
+    NotAvailableException failed(RuntimeException failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof StoreFullException
+                || cause instanceof TopologyDescriptionTooLargeException
+                || cause instanceof DescriptionStoreException) {
+            return new NotAvailableException(String.valueOf(cause.getMessage()), cause instanceof StoreFullException);
+        }
+        if (cause instanceof TimeoutException || cause instanceof RetriableException) {
+            return new NotAvailableException("The store is not responding. Try again in a moment.", true);
+        }
+        warnings.warn(cluster, "A stored description of cluster {} cannot be read", cluster, cause);
+        return new NotAvailableException("The stored description cannot be read. See the proxy log.", false);
+    }
+}

@@ -1,0 +1,53 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.topology.PartialTopology;
+import java.util.Optional;
+
+/** The state of a group's topology description. */
+public enum DescriptionState {
+    STORED("its description is stored"),
+    REFUSED("its description was rejected"),
+    REQUESTED("a member has received a request for the description, but has not sent it yet"),
+    NOT_REQUESTED("no member has received a request for the description yet"),
+    PARTIAL("its clients are older than 4.4 and cannot send descriptions");
+
+    private final String text;
+
+    DescriptionState(String text) {
+        this.text = text;
+    }
+
+    /** Returns the state as part of a sentence. */
+    public String text() {
+        return text;
+    }
+
+    /**
+     * Returns why a group has this state, as part of a sentence.
+     *
+     * @param origin the origin of its current version
+     * @param view empty unless this proxy has seen heartbeats of the streams protocol
+     */
+    String reason(Optional<Origin> origin, TopologyState seen, Optional<GroupView> view) {
+        if (this == STORED && origin.equals(Optional.of(Origin.PUBLISHED))) {
+            return "its description was published";
+        }
+        if (this == NOT_REQUESTED && view.filter(GroupView::storedByBroker).isPresent()) {
+            return "the broker's own plugin has stored its description, so Topoxy has not requested it";
+        }
+        if (this == NOT_REQUESTED && view.isEmpty()) {
+            return "no instance has been seen running through Topoxy since its history was stored";
+        }
+        if (this != PARTIAL) {
+            return text;
+        }
+        boolean classic = seen.topology().filter(PartialTopology::classic).isPresent();
+        return seen.mismatch()
+                        .map(difference ->
+                                "no published topology matches what runs. The newest one differs: " + difference)
+                        .orElse(classic ? "clients with the classic protocol send none" : text)
+                + ". Publish the running one with `topoxy publish-topology`";
+    }
+}

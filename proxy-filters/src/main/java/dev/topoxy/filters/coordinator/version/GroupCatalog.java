@@ -1,0 +1,332 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/**
+ * The Streams groups of one cluster: those that this proxy has seen, and those with a stored description. Descriptions
+ * are read on request, one at a time. Only summaries of them are cached. Thread-safe.
+ */
+public final class GroupCatalog {
+
+    private final String cluster;
+    private final Optional<TopologyHistory> history;
+    private final Function<String, Optional<Deployment>> deployments;
+    private final Function<String, TopologyChanges> allowedChanges;
+    private final DescriptionReader reader;
+    private final TopologyVersions versions;
+    private final GroupStates states;
+
+    /** Selects the groups that this catalog shows. Empty if it shows all. */
+    private final Optional<Predicate<String>> visible;
+
+    public GroupCatalog(
+            String cluster,
+            GroupRegistry registry,
+            Optional<TopologyHistory> history,
+            TopologyVersions versions,
+            Function<String, Optional<Deployment>> deployments,
+            Function<String, TopologyChanges> allowedChanges,
+            TopologySummaryCache cache,
+            InstantSource clock) {
+        this.versions = versions;
+        this.cluster = cluster;
+        this.history = history;
+        this.deployments = deployments;
+        this.allowedChanges = allowedChanges;
+        this.reader = new DescriptionReader(cluster, cache);
+        this.states = new GroupStates(this, registry, clock);
+        this.visible = Optional.empty();
+    }
+
+    private GroupCatalog(GroupCatalog all, Predicate<String> visible) {
+        this.cluster = all.cluster;
+        this.history = all.history;
+        this.deployments = all.deployments;
+        this.allowedChanges = all.allowedChanges;
+        this.reader = all.reader;
+        this.versions = all.versions;
+        this.states = all.states.in(this);
+        this.visible = Optional.of(visible);
+    }
+
+    /** Returns a catalog in which only some groups exist. */
+    public GroupCatalog restrictedTo(Predicate<String> ids) {
+        return new GroupCatalog(this, ids.and(this::shows));
+    }
+
+    public boolean isRestricted() {
+        return visible.isPresent();
+    }
+
+    /** Returns false for the id of a group that this catalog hides. Whatever reads a source of groups must check it. */
+    public boolean shows(String id) {
+        return visible.isEmpty() || visible.get().test(id);
+    }
+
+    Optional<GroupView> view(String id) {
+        return shows(id) ? versions.watcher().streamsGroup(id) : Optional.empty();
+    }
+
+    private Optional<TopologyHistory> history(String id) {
+        return shows(id) ? history : Optional.empty();
+    }
+
+    public String cluster() {
+        return cluster;
+    }
+
+    /** Returns whether there is a store or plugin whose descriptions can be shown. */
+    public boolean hasHistory() {
+        return history.isPresent();
+    }
+
+    /** Returns whether the store has read all of its data. Does not block. */
+    public boolean isLoaded() {
+        return history.map(TopologyHistory::isLoaded).orElse(true);
+    }
+
+    /** Returns whether descriptions may be read without a request of a user. Does not block. */
+    public boolean allowsBackgroundReads() {
+        return history.map(TopologyHistory::allowsBackgroundReads).orElse(true);
+    }
+
+    /** Returns how far the store lags behind its source, if it has one. Does not block. */
+    public Optional<TopologyHistory.Lag> lag() {
+        return history.flatMap(TopologyHistory::lag);
+    }
+
+    /** Returns the ids of all Streams groups, sorted. Does not block. */
+    public List<String> ids() {
+        return allIds().stream()
+                .filter(id -> summary(id).isPresent() || view(id).isPresent() || hasPartialTopology(id))
+                .toList();
+    }
+
+    /** Returns the ids of all groups, including plain consumers, sorted. Does not block. */
+    public List<String> allIds() {
+        Stream<String> seen = versions.watcher().groupIds().stream().filter(this::shows);
+        return Stream.concat(stored().stream(), seen).distinct().sorted().toList();
+    }
+
+    boolean hasPartialTopology(String id) {
+        return topologyState(id).topology().isPresent();
+    }
+
+    /** Returns the number of groups in each state. Does not block. */
+    public Map<DescriptionState, Integer> counts() {
+        return states.counts();
+    }
+
+    /** Returns the number of groups with a stored description. Does not block. */
+    public int storedCount() {
+        return (int) stored().stream()
+                .filter(id -> summary(id).filter(GroupSummary::hasDescription).isPresent())
+                .count();
+    }
+
+    /** Returns a group, if it is known. Does not block. */
+    public Optional<Group> group(String id) {
+        return states.group(id);
+    }
+
+    /**
+     * Like {@link #group}, but first looks for a description of which the store or plugin has no summary. If that fails,
+     * the failure is the group's reason. May block.
+     *
+     * @throws NotAvailableException if it fails for a group that is not known
+     */
+    public Optional<Group> lookUp(String id) {
+        try {
+            if (isOmitted(id)) {
+                var unusedDocument = document(id);
+            }
+            var unused = partialTopology(id);
+            return group(id);
+        } catch (NotAvailableException e) {
+            return Optional.of(group(id).orElseThrow(() -> e).withReason(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private boolean isOmitted(String id) {
+        return isLoaded() && history(id).filter(kept -> kept.isOmitted(id)).isPresent();
+    }
+
+    /**
+     * Returns what was seen of the topology of a group whose clients push no description. May block while it is read.
+     *
+     * @throws NotAvailableException if it cannot be read
+     */
+    public Optional<PartialTopology> partialTopology(String id) {
+        if (!shows(id) || !isLoaded()) {
+            return topologyState(id).topology();
+        }
+        try {
+            return versions.load(id).topology();
+        } catch (RuntimeException e) {
+            // What is running does not depend on the store.
+            return Optional.of(topologyState(id).topology().orElseThrow(() -> reader.failed(e)));
+        }
+    }
+
+    /** Returns what is in memory about the topology of a group whose clients push no description. Does not block. */
+    public TopologyState topologyState(String id) {
+        return shows(id) ? versions.state(id) : TopologyState.NONE;
+    }
+
+    /** Returns the versions of the groups whose clients push no description. */
+    TopologyVersions versions() {
+        return versions;
+    }
+
+    /** Returns whether there is a store that keeps published descriptions. */
+    public boolean canPublish() {
+        return versions.publisher().isPresent();
+    }
+
+    /**
+     * Stores a description, and shows it when it matches what runs. Blocks.
+     *
+     * @param isRunning whether the publisher knows that this version is running
+     * @throws IllegalArgumentException if this catalog hides the group
+     * @throws TopologyDescriptionTooLargeException if a push of the description would be too large
+     * @throws NotAvailableException if the store fails
+     */
+    public Publication publish(
+            String id, StreamsGroupTopologyDescription description, String publisher, boolean isRunning) {
+        if (!shows(id)) {
+            throw new IllegalArgumentException("The catalog hides the group");
+        }
+        requireLoaded();
+        try {
+            return versions.publisher().orElseThrow().publish(id, description, publisher, isRunning);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof TopologyDescriptionTooLargeException tooLarge ? tooLarge : reader.failed(e);
+        }
+    }
+
+    /** Returns the stored version that is running, or that ran last. Does not block. */
+    public Optional<CurrentVersion> current(String id) {
+        return summary(id).flatMap(versions::current);
+    }
+
+    /** Returns the version in a document that is running, or that ran last. It may have no description. */
+    public Optional<DescriptionVersion> current(GroupDocument document) {
+        return versions.current(document.summary()).map(current -> current.in(document));
+    }
+
+    /**
+     * Returns the topics and stores of a group, if any are known. May block while they are read.
+     *
+     * @throws NotAvailableException if they cannot be read
+     */
+    public Optional<UsedNames> names(String id) {
+        return topology(id)
+                .map(summary -> UsedNames.of(id, summary))
+                .or(() -> partialTopology(id).map(topology -> UsedNames.of(id, topology)))
+                .or(() -> seenNames(id));
+    }
+
+    /** Like {@link #names}, but only returns what was seen on the wire. Does not block. */
+    public Optional<UsedNames> seenNames(String id) {
+        return topologyState(id)
+                .topology()
+                .map(topology -> UsedNames.of(id, topology))
+                .or(() ->
+                        versions.watcher().topics(id).filter(any -> shows(id)).map(topics -> UsedNames.of(id, topics)));
+    }
+
+    /** Returns why the latest description of a group was rejected, if it was. Does not block. */
+    public Optional<String> rejection(String id) {
+        return view(id).flatMap(GroupView::rejection);
+    }
+
+    /** Returns the new version of a group that waits to be deployed or has failed, if there is one. Does not block. */
+    public Optional<Deployment> deployment(String id) {
+        return shows(id) ? deployments.apply(id) : Optional.empty();
+    }
+
+    /** Returns which changed topologies may be deployed in a group now. Does not block. */
+    public TopologyChanges allowedChanges(String id) {
+        return allowedChanges.apply(id);
+    }
+
+    private Collection<String> stored() {
+        Collection<String> all = history.map(TopologyHistory::groups).orElse(List.of());
+        return isRestricted() ? all.stream().filter(this::shows).toList() : all;
+    }
+
+    /** Returns what the store knows about a group without reading its descriptions. Does not block. */
+    public Optional<GroupSummary> summary(String id) {
+        return history(id).flatMap(kept -> kept.summary(id));
+    }
+
+    /**
+     * Returns the summary of the group's current description. May block while the description is read. Returns empty if no
+     * description is current, or if the store is still being read.
+     *
+     * @throws NotAvailableException if the description cannot be read
+     */
+    public Optional<TopologySummary> topology(String id) {
+        if (isOmitted(id)) {
+            return document(id).flatMap(this::summarize);
+        }
+        return summary(id)
+                .filter(any -> isLoaded())
+                .flatMap(known -> described(known)
+                        .flatMap(current -> reader.cached(known, current)
+                                .or(() -> document(id).flatMap(this::summarize))));
+    }
+
+    private Optional<TopologySummary> summarize(GroupDocument document) {
+        return described(document.summary()).map(current -> reader.summarize(document, current));
+    }
+
+    private Optional<CurrentVersion> described(GroupSummary summary) {
+        return versions.current(summary).filter(current -> current.origin() != Origin.OBSERVED);
+    }
+
+    private void requireLoaded() {
+        if (!isLoaded()) {
+            throw new NotAvailableException("The store is still being read. Try again in a moment.", true);
+        }
+    }
+
+    /**
+     * Returns the stored descriptions of a group, or empty if there are none. May block while they are read.
+     *
+     * @throws NotAvailableException if they cannot be read
+     */
+    public Optional<GroupDocument> document(String id) {
+        requireLoaded();
+        try {
+            return history(id).flatMap(kept -> kept.document(id));
+        } catch (RuntimeException e) {
+            throw reader.failed(e);
+        }
+    }
+
+    /** Returns what unpacks the descriptions in a {@link #document}. */
+    public DescriptionReader reader() {
+        return reader;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Works out the {@link DescriptionState} of the groups in a catalog, and the reason for it. No method blocks. */
+final class GroupStates {
+
+    private final GroupCatalog catalog;
+    private final GroupRegistry registry;
+    private final InstantSource clock;
+
+    GroupStates(GroupCatalog catalog, GroupRegistry registry, InstantSource clock) {
+        this.catalog = catalog;
+        this.registry = registry;
+        this.clock = clock;
+    }
+
+    /** Returns the same for another view of the catalog. */
+    GroupStates in(GroupCatalog other) {
+        return new GroupStates(other, registry, clock);
+    }
+
+    Map<DescriptionState, Integer> counts() {
+        Map<DescriptionState, Integer> counts = new EnumMap<>(DescriptionState.class);
+        catalog.ids().forEach(id -> counts.merge(state(id), 1, Integer::sum));
+        return counts;
+    }
+
+    Optional<Group> group(String id) {
+        Optional<GroupView> view = catalog.view(id);
+        Optional<GroupSummary> summary = catalog.summary(id);
+        TopologyState seen = catalog.topologyState(id);
+        if (view.isEmpty() && summary.isEmpty() && seen.topology().isEmpty()) {
+            return Optional.empty();
+        }
+        DescriptionState state = state(id);
+        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+        return Optional.of(new Group(
+                id,
+                state,
+                view.flatMap(GroupView::rejection)
+                        .map(rejection -> state == DescriptionState.STORED
+                                ? "an earlier description is stored, and the latest one was rejected: " + rejection
+                                : rejection)
+                        .orElseGet(() -> state.reason(origin, seen, view)),
+                summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
+                        .map(kept -> kept.id().toString())
+                        .or(() -> view.flatMap(GroupView::topology)
+                                .map(topology -> topology.id().toString())),
+                view.flatMap(GroupView::topology).map(topology -> topology.epoch()),
+                view.map(GroupView::firstSeen).map(this::ago),
+                view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
+                view.map(GroupView::members)
+                        .orElseGet(() -> registry.membership(id)
+                                .map(known -> known.members().size())
+                                .orElse(0)),
+                view.flatMap(GroupView::partialTopology).isPresent() || !origin.equals(Optional.of(Origin.PUSHED))
+                        ? seen.topology()
+                        : Optional.empty()));
+    }
+
+    /**
+     * Returns the state of a group. The state is {@code STORED} only if the stored description belongs to the group's
+     * current topology.
+     */
+    private DescriptionState state(String id) {
+        Optional<GroupView> view = catalog.view(id);
+        Optional<Origin> origin = catalog.current(id).map(CurrentVersion::origin);
+        boolean isPushed = origin.equals(Optional.of(Origin.PUSHED))
+                && (view.flatMap(GroupView::topology).isEmpty()
+                        || catalog.versions().runsPushedVersion(id));
+        if (isPushed || origin.equals(Optional.of(Origin.PUBLISHED))) {
+            return DescriptionState.STORED;
+        }
+        if (view.flatMap(GroupView::rejection).isPresent()) {
+            return DescriptionState.REFUSED;
+        }
+        if (view.flatMap(GroupView::sinceRequest).isPresent()) {
+            return DescriptionState.REQUESTED;
+        }
+        return view.map(GroupView::canPush).orElse(false)
+                        || !(origin.equals(Optional.of(Origin.OBSERVED)) || catalog.hasPartialTopology(id))
+                ? DescriptionState.NOT_REQUESTED
+                : DescriptionState.PARTIAL;
+    }
+
+    private Instant ago(Duration duration) {
+        return clock.instant().minus(duration).truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,37 @@
+package dev.topoxy.filters.coordinator.version;
+
+import java.util.Optional;
+
+/**
+ * The result of publishing a description, which is stored in any case.
+ *
+ * @param digest identifies the description
+ * @param running whether it is now shown as the topology of its application
+ * @param text sentences that say so, or when it will be shown
+ */
+public record Publication(String digest, boolean running, String text) {
+
+    static Publication shown(String digest) {
+        return new Publication(digest, true, "It is shown as the running topology.");
+    }
+
+    static Publication ofPushingClients(String digest) {
+        return new Publication(digest, false, "The clients send their own description, which is shown instead.");
+    }
+
+    /** Returns the result for a description that waits for its deployment. */
+    static Publication waiting(String digest, Optional<VersionChoice> running) {
+        if (running.isEmpty()) {
+            return new Publication(digest, false, "It is shown when the application connects through Topoxy.");
+        }
+        String text = running.get()
+                .conflict(digest)
+                .map(conflict -> "It does not match what runs: " + conflict + ". It is shown when it is deployed.")
+                .orElseGet(() -> running.get()
+                                .doubt(digest)
+                                .map(doubt -> "It may not be what runs: " + doubt + ".")
+                                .orElse("It has the same topics as the topology that is shown.")
+                        + " It is shown after the next restart, or at once if you publish it as running.");
+        return new Publication(digest, false, text);
+    }
+}

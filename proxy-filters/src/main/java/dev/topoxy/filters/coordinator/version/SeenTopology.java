@@ -1,0 +1,112 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.group.ClassicLayout.Subscription;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopologies;
+import dev.topoxy.filters.topology.PartialTopology;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What proxies have seen of the topology of a group whose clients push no description. Names are text from clients.
+ *
+ * @param assigned the topology that the group's tasks belong to; empty for plain consumers
+ * @param time when the group last confirmed it
+ * @param leader the member whose topology that is; empty if it is unknown, and with the streams protocol
+ * @param subscriptions the subscriptions of a classic application whose members disagree; otherwise empty
+ * @param topics the topics that the present instances have used
+ */
+public record SeenTopology(
+        Optional<PartialTopology> assigned,
+        Instant time,
+        String leader,
+        List<Subscription> subscriptions,
+        Topics topics) {
+
+    public SeenTopology {
+        subscriptions = List.copyOf(subscriptions);
+    }
+
+    /**
+     * Topics by their use, sorted.
+     *
+     * @param inputs those that plain consumers read
+     * @param outputs those that were written, without internal ones
+     * @param global those that fill global stores
+     * @param changelogs the changelog topics that were written or restored
+     */
+    public record Topics(List<String> inputs, List<String> outputs, List<String> global, List<String> changelogs) {
+
+        static final Topics NONE = new Topics(List.of(), List.of(), List.of(), List.of());
+
+        public Topics {
+            inputs = inputs.stream().distinct().sorted().toList();
+            outputs = outputs.stream().distinct().sorted().toList();
+            global = global.stream().distinct().sorted().toList();
+            changelogs = changelogs.stream().distinct().sorted().toList();
+        }
+    }
+
+    /** Returns what the brokers say. Changelogs are only found by their names, so they do not identify a version. */
+    public static SeenTopology discovered(String groupId, DiscoveredGroup group) {
+        List<String> inputs = group.topics().stream()
+                .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
+                .toList();
+        return new SeenTopology(
+                group.topology(),
+                group.lastRunning().orElse(Instant.EPOCH),
+                "",
+                List.of(),
+                new Topics(inputs, List.of(), List.of(), group.changelogs()));
+    }
+
+    /** Combines what several proxies have seen. The newest assignment counts. There must be at least one part. */
+    public static SeenTopology of(List<SeenTopology> parts) {
+        List<SeenTopology> newestFirst = parts.stream()
+                .sorted(Comparator.comparing((SeenTopology part) -> part.assigned.isPresent())
+                        .thenComparing(SeenTopology::time)
+                        .reversed())
+                .toList();
+        SeenTopology newest = newestFirst.get(0);
+        Optional<PartialTopology> assigned = newest.assigned;
+        String leader = newest.leader;
+        for (SeenTopology older : newestFirst) {
+            // Only the leader's proxy sees the changelogs, but others may confirm its assignment later.
+            if (assigned.isPresent()
+                    && older.assigned.isPresent()
+                    && PartialTopologies.mayBeSame(assigned.get(), older.assigned.get())) {
+                assigned = Optional.of(PartialTopologies.merge(assigned.get(), older.assigned.get()));
+                leader = leader.isEmpty() ? older.leader : leader;
+            }
+        }
+        return new SeenTopology(
+                assigned,
+                newest.time,
+                leader,
+                newest.subscriptions,
+                new Topics(
+                        all(parts, Topics::inputs),
+                        all(parts, Topics::outputs),
+                        all(parts, Topics::global),
+                        all(parts, Topics::changelogs)));
+    }
+
+    private static List<String> all(List<SeenTopology> parts, Function<Topics, List<String>> names) {
+        return parts.stream().flatMap(part -> names.apply(part.topics).stream()).toList();
+    }
+
+    /** Returns this snapshot without what its instances have used, for a proxy that is gone. */
+    public SeenTopology withoutTraffic() {
+        return new SeenTopology(assigned, time, leader, subscriptions, Topics.NONE);
+    }
+
+    /** Returns a topology with the outputs and global stores that were seen. */
+    PartialTopology addTo(PartialTopology topology) {
+        return PartialTopologies.merge(
+                topology, new PartialTopology(List.of(), List.of(), false, topics.outputs, topics.global, true));
+    }
+}

@@ -1,0 +1,99 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.coordinator.version.VersionChoice.Evidence;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.topology.DescriptionCodec;
+import dev.topoxy.filters.topology.PartialTopologies;
+import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/**
+ * Adds the descriptions that builds and people publish to the histories of their groups.
+ *
+ * @param maxBytes the size of the largest description, as for a push; 0 for no limit
+ */
+record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int maxBytes, InstantSource clock) {
+
+    /** Limits the attempts while other proxies change the same history. */
+    private static final int MAX_ATTEMPTS = 5;
+
+    /**
+     * Stores a description, and shows it if it is that of the running version. Blocks.
+     *
+     * @param isRunning whether the publisher knows that this version is running
+     * @throws TopologyDescriptionTooLargeException if a push of the description would be too large
+     * @throws java.util.concurrent.CompletionException if the store fails
+     */
+    Publication publish(
+            String groupId, StreamsGroupTopologyDescription description, String publisher, boolean isRunning) {
+        requireFitting(description);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Instant now = clock.instant();
+            Set<String> members = versions.watcher().members(groupId);
+            var version = DescriptionVersion.published(description, publisher, VersionChoice.anyOf(members), now);
+            ObservedHistory before = versions.read(groupId);
+            ObservedHistory waiting = before.withPublished(version);
+            boolean isPushed = isPushed(groupId, before);
+            Optional<VersionChoice> choice = versions.evidence(groupId)
+                    .or(() -> unseen(groupId, before, isRunning ? Optional.of(description) : Optional.empty()))
+                    .filter(any -> !isPushed)
+                    .map(evidence -> new VersionChoice(groupId, evidence, waiting));
+            ObservedHistory after = choice.map(
+                            each -> each.history(Optional.of(version.digest()).filter(any -> isRunning), now))
+                    .orElse(waiting);
+            if (after.equals(before) || versions.write(groupId, before, after)) {
+                versions.refresh(groupId, false);
+                if (isPushed) {
+                    return Publication.ofPushingClients(version.digest());
+                }
+                return after.newest()
+                                .filter(newest -> newest.digest().equals(version.digest()))
+                                .isPresent()
+                        ? Publication.shown(version.digest())
+                        : Publication.waiting(version.digest(), choice);
+            }
+        }
+        throw new NotAvailableException("Other proxies are changing the history of this group. Try again.", true);
+    }
+
+    private void requireFitting(StreamsGroupTopologyDescription description) {
+        int bytes = DescriptionCodec.encode(description).length;
+        if (maxBytes > 0 && bytes > maxBytes) {
+            throw new TopologyDescriptionTooLargeException("The topology description of " + bytes
+                    + " bytes is larger than " + TopologyDescriptionSettings.MAX_BYTES_NAME + " = " + maxBytes + ".");
+        }
+        store.sizeProblem(description).ifPresent(problem -> {
+            throw new TopologyDescriptionTooLargeException(problem);
+        });
+    }
+
+    /** Returns whether the clients that ran last have pushed their description. */
+    private boolean isPushed(String groupId, ObservedHistory history) {
+        Instant seenAt = versions.watcher()
+                .find(groupId)
+                .filter(seen -> seen.assigned().isPresent())
+                .map(SeenTopology::time)
+                .or(() -> history.newest().map(DescriptionVersion::storedAt))
+                .orElse(Instant.EPOCH);
+        return versions.runsPushedVersion(groupId) || versions.pushedAt(groupId).isAfter(seenAt);
+    }
+
+    /** Returns what stands in for a group that no proxy sees now: its last version, or the word of a publisher. */
+    private Optional<Evidence> unseen(
+            String groupId, ObservedHistory history, Optional<StreamsGroupTopologyDescription> claimed) {
+        return history.newest()
+                .flatMap(DescriptionVersion::partialTopology)
+                .or(() -> claimed.map(PartialTopologies::of))
+                .map(topology -> new SeenTopology(
+                        Optional.of(topology), clock.instant(), "", List.of(), SeenTopology.Topics.NONE))
+                .map(seen -> new Evidence(seen, ReportedSteps.NONE, Set.of(), versions.pushedAt(groupId)));
+    }
+}

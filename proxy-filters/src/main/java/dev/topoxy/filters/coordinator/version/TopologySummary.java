@@ -1,0 +1,61 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.DescriptionCodec;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.TopologyNames;
+import java.time.Instant;
+import java.util.List;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+
+/**
+ * A summary of a group's newest description, for lists and searches. Lists are sorted.
+ *
+ * @param digest digest of the description
+ * @param bytes encoded size of the description
+ * @param storedAt time when the description was stored
+ * @param versions number of stored descriptions of the group
+ * @param reads topics that the application reads, without internal ones
+ * @param writes topics that the application writes, without internal ones
+ * @param internal internal topics, which the application both writes and reads
+ * @param stores names of state stores, including global ones
+ */
+public record TopologySummary(
+        String digest,
+        int bytes,
+        Instant storedAt,
+        int versions,
+        int subtopologies,
+        int nodes,
+        List<String> reads,
+        List<String> writes,
+        List<String> internal,
+        List<String> stores) {
+
+    public TopologySummary {
+        reads = List.copyOf(reads);
+        writes = List.copyOf(writes);
+        internal = List.copyOf(internal);
+        stores = List.copyOf(stores);
+    }
+
+    /**
+     * Creates the summary of a version.
+     *
+     * @param versions number of versions in the history
+     */
+    static TopologySummary of(DescriptionVersion current, int versions, StreamsGroupTopologyDescription description) {
+        InternalTopics internal = InternalTopics.of(description);
+        return new TopologySummary(
+                current.digest(),
+                DescriptionCodec.encode(description).length,
+                current.storedAt(),
+                versions,
+                description.subtopologies().size(),
+                (int) TopologyNames.allNodes(description).count(),
+                internal.excludeFrom(TopologyNames.allSourceTopics(description)),
+                internal.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())),
+                internal.all().stream().sorted().toList(),
+                List.copyOf(TopologyNames.allStores(description)));
+    }
+}

@@ -1,0 +1,68 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupSummary;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Caches summaries of stored descriptions of all clusters. Lists and searches then do not have to read the descriptions
+ * again. Also limits the reading of large descriptions. Thread-safe.
+ */
+public final class TopologySummaryCache {
+
+    /** Descriptions up to this size are read even while the admin port is throttled. */
+    private static final long ORDINARY_JSON_BYTES = 50_000;
+
+    private static final long GARBAGE_PER_JSON_BYTE = 8;
+
+    private record Key(String cluster, String groupId) {}
+
+    /** Identifies what a summary was made from. A rollback repeats an earlier digest. */
+    private record Revision(String pushedDigest, Optional<Instant> observedAt, CurrentVersion current) {
+
+        static Revision of(GroupSummary stored, CurrentVersion current) {
+            return new Revision(stored.digest(), stored.observed().map(GroupSummary.Observed::changedAt), current);
+        }
+    }
+
+    private record Cached(Revision revision, TopologySummary summary) {}
+
+    private final HeapShare share;
+    private final Throttle throttle;
+    private final BoundedMap<Key, Cached> summaries;
+
+    /** Creates an empty cache in a quarter of the admin port's heap share. */
+    public TopologySummaryCache(HeapShare share, Throttle throttle) {
+        this.share = share;
+        this.throttle = throttle;
+        this.summaries = new BoundedMap<>(share.part(HeapPart.TOPOLOGY_SUMMARIES));
+    }
+
+    /** Returns the heap size up to which a description may be worked with. */
+    long maxDescriptionBytes() {
+        return share.capacity();
+    }
+
+    /** Returns whether a description may be read now, for work that needs this multiple of its size. */
+    boolean mayRead(DescriptionVersion version, int copies) {
+        long bytes = version.packed().jsonBytes();
+        return bytes <= ORDINARY_JSON_BYTES
+                || throttle.tryAcquire("the admin port", GARBAGE_PER_JSON_BYTE * copies * bytes);
+    }
+
+    /** Returns the summary of a group's current version, if it is cached. */
+    Optional<TopologySummary> find(String cluster, GroupSummary stored, CurrentVersion current) {
+        return Optional.ofNullable(summaries.use(new Key(cluster, stored.groupId())))
+                .filter(known -> known.revision.equals(Revision.of(stored, current)))
+                .map(Cached::summary);
+    }
+
+    void put(String cluster, GroupSummary stored, CurrentVersion current, TopologySummary summary) {
+        summaries.put(new Key(cluster, stored.groupId()), new Cached(Revision.of(stored, current), summary));
+    }
+}

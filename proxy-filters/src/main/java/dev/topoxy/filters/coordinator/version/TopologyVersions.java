@@ -1,0 +1,299 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.coordinator.version.VersionChoice.Evidence;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.description.store.GroupSummary;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.monitor.model.application.TopologyWatcher;
+import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.filters.topology.PartialTopologies;
+import dev.topoxy.filters.topology.PartialTopology;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The versions of the applications whose clients push no description. Compares what is seen of them with their history,
+ * and stores what {@link VersionChoice} decides. Thread-safe.
+ */
+public final class TopologyVersions {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(TopologyVersions.class), Duration.ofMinutes(10));
+
+    /**
+     * The last result for a group.
+     *
+     * @param inputs a hash of what it was derived from
+     * @param revision the state of the store that it was derived from
+     * @param isStored whether its topology is that of the newest stored version
+     */
+    private record Known(int inputs, Revision revision, TopologyState state, boolean isStored) {}
+
+    private record Revision(Instant observedAt, Instant pushedAt) {}
+
+    private final TopologyWatcher watcher;
+    private final LiveMetrics metrics;
+    private final Optional<TopologyHistory> summaries;
+
+    /** Empty with a plugin, which only keeps pushed descriptions. */
+    private final Optional<TopologyHistory> store;
+
+    private final BiConsumer<String, DescriptionVersion> listener;
+    private final int maxBytes;
+    private final InstantSource clock;
+    private final BoundedMap<String, Known> known;
+
+    /**
+     * Creates the versions of a cluster. {@link #update} keeps them up to date.
+     *
+     * @param maxBytes the size of the largest description, as for a push; 0 for no limit
+     * @param listener gets the group and the version whenever this proxy has learned other topics or another description
+     */
+    public TopologyVersions(
+            TopologyWatcher watcher,
+            LiveMetrics metrics,
+            Optional<TopologyHistory> history,
+            int maxBytes,
+            BiConsumer<String, DescriptionVersion> listener,
+            HeapShare share,
+            InstantSource clock) {
+        this.watcher = watcher;
+        this.metrics = metrics;
+        this.summaries = history;
+        this.store = history.filter(TopologyHistory::keepsObserved);
+        this.maxBytes = maxBytes;
+        this.listener = listener;
+        this.clock = clock;
+        this.known = new BoundedMap<>(share);
+    }
+
+    /** Returns empty if there is no store that keeps published descriptions. */
+    Optional<TopologyPublisher> publisher() {
+        return store.map(history -> new TopologyPublisher(this, history, maxBytes, clock));
+    }
+
+    TopologyWatcher watcher() {
+        return watcher;
+    }
+
+    /** Returns whether {@link #update} has something to do. Keeps running groups from expiring. Does not block. */
+    public boolean needsUpdate() {
+        return watcher.groupIds().stream().anyMatch(this::isDue);
+    }
+
+    /** Stores what has changed in the groups that are running. Blocks, and logs failures. The next call retries them. */
+    public void update() {
+        for (String groupId : watcher.groupIds()) {
+            try {
+                if (isDue(groupId)) {
+                    refresh(groupId, watcher.isWriter(groupId));
+                }
+            } catch (RuntimeException e) {
+                log.warn(
+                        "update",
+                        "Cannot update the versions of group {}. Topoxy will retry. Cause: {}",
+                        LogText.quoted(groupId),
+                        String.valueOf(Errors.maybeUnwrapException(e)));
+            }
+        }
+    }
+
+    private boolean isDue(String groupId) {
+        Optional<Evidence> evidence = evidence(groupId);
+        if (evidence.filter(each -> !each.members().isEmpty()).isPresent() && watcher.isHere(groupId)) {
+            store.ifPresent(history -> history.seen(groupId));
+        }
+        Known last = known.use(groupId);
+        return evidence.isPresent()
+                && store.map(TopologyHistory::isLoaded).orElse(true)
+                && (last == null || last.inputs != inputs(groupId, evidence));
+    }
+
+    private Optional<GroupSummary> summary(String groupId) {
+        return summaries.flatMap(history -> history.summary(groupId));
+    }
+
+    private Optional<GroupSummary.Observed> observed(String groupId) {
+        return summary(groupId).flatMap(GroupSummary::observed);
+    }
+
+    private Revision revision(String groupId) {
+        return new Revision(
+                observed(groupId).map(GroupSummary.Observed::changedAt).orElse(Instant.EPOCH), pushedAt(groupId));
+    }
+
+    Instant pushedAt(String groupId) {
+        return summary(groupId).map(GroupSummary::storedAt).orElse(Instant.EPOCH);
+    }
+
+    /** Returns whether the stored description is that of the topology which the broker has for a streams group. */
+    boolean runsPushedVersion(String groupId) {
+        return summary(groupId)
+                .filter(pushed -> watcher.runsTopology(groupId, pushed.baseId()))
+                .isPresent();
+    }
+
+    Optional<Evidence> evidence(String groupId) {
+        return watcher.find(groupId)
+                .filter(seen -> seen.assigned().isPresent() && !runsPushedVersion(groupId))
+                .map(seen -> {
+                    Set<String> members = watcher.members(groupId);
+                    ReportedSteps steps = metrics.current(groupId)
+                            .map(reported -> ReportedSteps.of(reported, members))
+                            .orElse(ReportedSteps.NONE);
+                    return new Evidence(seen, steps, members, pushedAt(groupId));
+                });
+    }
+
+    /** The time of an assignment only matters as long as it is older than a stored version. */
+    private int inputs(String groupId, Optional<Evidence> evidence) {
+        Instant storedAt =
+                observed(groupId).map(GroupSummary.Observed::storedAt).orElse(Instant.EPOCH);
+        return evidence.map(each -> Objects.hash(
+                        revision(groupId),
+                        each.seen().assigned(),
+                        each.seen().time().isAfter(storedAt),
+                        each.seen().time().isAfter(each.pushedAt()),
+                        each.seen().leader(),
+                        each.seen().subscriptions(),
+                        each.seen().topics(),
+                        each.steps(),
+                        each.members()))
+                .orElse(0);
+    }
+
+    ObservedHistory read(String groupId) {
+        return store.filter(history -> history.remembers(groupId))
+                .flatMap(history -> history.document(groupId))
+                .map(GroupDocument::observed)
+                .orElse(ObservedHistory.NONE);
+    }
+
+    /** Brings the state of a group up to date. If the store is changed, the next call reads it again. */
+    TopologyState refresh(String groupId, boolean mayWrite) {
+        Optional<Evidence> evidence = evidence(groupId);
+        int inputs = inputs(groupId, evidence);
+        Instant pushedAt = pushedAt(groupId);
+        ObservedHistory history = read(groupId);
+        Optional<VersionChoice> choice = evidence.map(each -> new VersionChoice(groupId, each, history));
+        ObservedHistory chosen = choice.map(each -> each.history(Optional.empty(), clock.instant()))
+                .orElse(history);
+        boolean mustWrite = !chosen.equals(history) && mayWrite && store.isPresent();
+        Optional<PartialTopology> topology = choice.map(VersionChoice::topology)
+                .or(() -> history.newest()
+                        .filter(version -> version.storedAt().isAfter(pushedAt))
+                        .flatMap(DescriptionVersion::partialTopology));
+        var state = new TopologyState(
+                topology,
+                chosen.newest().map(DescriptionVersion::storedAt).orElse(Instant.EPOCH),
+                replaced(chosen, pushedAt),
+                choice.flatMap(VersionChoice::mismatch),
+                List.of());
+        boolean isStored = chosen.newest()
+                .map(DescriptionVersion::storedAt)
+                .equals(history.newest().map(DescriptionVersion::storedAt));
+        Known before = known.get(groupId);
+        // A proxy that should write is due again, unless it has done so.
+        boolean isDone = !mustWrite && (mayWrite || !watcher.isWriter(groupId));
+        known.put(
+                groupId, new Known(isDone ? inputs : 0, new Revision(history.changedAt(), pushedAt), state, isStored));
+        if (mustWrite && write(groupId, history, chosen)) {
+            return refresh(groupId, false);
+        }
+        if (store.isEmpty()
+                && mayWrite
+                && (before == null || !before.state.topology().equals(topology))) {
+            chosen.newest().ifPresent(version -> listener.accept(groupId, version));
+        }
+        return state;
+    }
+
+    /** Returns false if another proxy has changed the history meanwhile. */
+    boolean write(String groupId, ObservedHistory before, ObservedHistory after) {
+        if (!store.orElseThrow().replaceObserved(groupId, before, after)) {
+            return false;
+        }
+        if (!before.newest()
+                .map(TopologyVersions::lineage)
+                .equals(after.newest().map(TopologyVersions::lineage))) {
+            after.newest().ifPresent(version -> listener.accept(groupId, version));
+        }
+        return true;
+    }
+
+    private static List<Object> lineage(DescriptionVersion version) {
+        return List.of(version.id(), version.partialTopology().map(each -> List.of(each.inputs(), each.outputs())));
+    }
+
+    /** Returns the version before the newest one, unless the newest one has run before that. */
+    private static Optional<PartialTopology> replaced(ObservedHistory history, Instant pushedAt) {
+        List<PartialTopology> all = history.versions().stream()
+                .filter(version -> version.storedAt().isAfter(pushedAt))
+                .flatMap(version -> version.partialTopology().stream())
+                .toList();
+        boolean isRollback = all.stream().skip(2).anyMatch(earlier -> PartialTopologies.mayBeSame(earlier, all.get(0)));
+        return all.size() < 2 || isRollback ? Optional.empty() : Optional.of(all.get(1));
+    }
+
+    /** Returns the stored version that is running, or that ran last. Empty if another one is known to run. Does not block. */
+    Optional<CurrentVersion> current(GroupSummary summary) {
+        String groupId = summary.groupId();
+        Known last = known.get(groupId);
+        boolean isSuperseded =
+                watcher.canPush(groupId) || (last != null && !last.isStored && last.revision.equals(revision(groupId)));
+        return CurrentVersion.of(summary, summary.hasCurrent() && runsPushedVersion(groupId))
+                .filter(current -> current.origin() == DescriptionVersion.Origin.PUSHED || !isSuperseded);
+    }
+
+    /** Returns the state of a group, as far as it is in memory. Does not block. */
+    TopologyState state(String groupId) {
+        Known last = known.get(groupId);
+        return withPresent(groupId, last == null ? TopologyState.NONE : last.state);
+    }
+
+    /**
+     * Returns the state of a group. May block to read its history.
+     *
+     * @throws java.util.concurrent.CompletionException if that cannot be read
+     */
+    TopologyState load(String groupId) {
+        Known last = known.use(groupId);
+        boolean isCurrent = last == null ? observed(groupId).isEmpty() : last.revision.equals(revision(groupId));
+        return isCurrent ? state(groupId) : withPresent(groupId, refresh(groupId, false));
+    }
+
+    /** Adds what has been seen since the last update, and what is not certain enough to be stored. */
+    private TopologyState withPresent(String groupId, TopologyState last) {
+        if (watcher.canPush(groupId)) {
+            return TopologyState.NONE;
+        }
+        return watcher.find(groupId)
+                .map(seen -> new TopologyState(
+                        last.topology().or(seen::assigned).map(seen::addTo).map(each -> withChangelogs(each, seen)),
+                        last.since(),
+                        last.replaced(),
+                        last.mismatch(),
+                        seen.subscriptions()))
+                .orElseGet(() -> observed(groupId).isPresent() ? last : TopologyState.NONE);
+    }
+
+    private static PartialTopology withChangelogs(PartialTopology topology, SeenTopology seen) {
+        return PartialTopologies.merge(
+                topology,
+                new PartialTopology(List.of(), seen.topics().changelogs(), false, List.of(), List.of(), true));
+    }
+}

@@ -1,0 +1,335 @@
+package dev.topoxy.filters.monitor;
+
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.TopologyVersions;
+import dev.topoxy.filters.deploy.DeploymentFilters;
+import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.monitor.ModelSettings.DescriptionStore;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.judge.risk.ClientSettingsTracker;
+import dev.topoxy.filters.monitor.judge.risk.RiskChecks;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
+import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.filters.monitor.model.application.TopologyWatcher;
+import dev.topoxy.filters.monitor.model.application.TrafficSource;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
+import dev.topoxy.filters.monitor.model.discovery.Discovery;
+import dev.topoxy.filters.monitor.observe.group.ConsumerGroups;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.classic.ClassicGroups;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
+import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.filters.monitor.observe.telemetry.TelemetryFilters;
+import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
+import dev.topoxy.filters.monitor.observe.traffic.Traffic;
+import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.filters.monitor.share.fleet.FleetExchange;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Assembles all that a proxy knows about one cluster. As a {@link Feature}, it learns from the traffic of clients. It
+ * takes all time and threads from one {@link TaskRunner}, and only reaches the outside through {@link BrokerQueries} and
+ * the parts of its {@link ModelSettings}.
+ *
+ * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the model, while
+ * others use it.
+ */
+public final class ClusterModel implements Feature, AutoCloseable {
+
+    private static final ModelSettings ALL_OFF = new ModelSettings(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
+
+    private final ModelSetup setup;
+    private final TaskRunner runner;
+    private final ModelClock clock;
+    private final BrokerQueries queries;
+    private final GroupRegistry groups;
+    private final Traffic traffic;
+    private final OffsetFeature offsets;
+    private final Fleet fleet;
+    private final Checkpoints checkpoints;
+    private final OwnApplications own;
+    private final TopologyWatcher topologies;
+    private final RollingDeployments deployments;
+    private final Feature observers;
+    private final Snapshots snapshots;
+    private final Diagnostician diagnostician;
+    private final TaskQueue diagnoses;
+    private final TaskQueue brokerChecks;
+
+    private ModelSettings settings = ALL_OFF;
+    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+    private Optional<TelemetryFilters> telemetry = Optional.empty();
+    private Optional<FleetExchange> fleetExchange = Optional.empty();
+    private Optional<Discovery> discovery = Optional.empty();
+
+    private volatile Optional<Applications> applications = Optional.empty();
+    private volatile Feature features = Feature.NONE;
+
+    /** Creates a model that learns nothing until it is configured. */
+    public ClusterModel(ModelSetup setup, BrokerQueries queries, TaskRunner runner) {
+        this.setup = setup;
+        this.queries = queries;
+        this.runner = runner;
+        clock = runner.clock();
+        HeapShare share = setup.groupsShare();
+        groups = new GroupRegistry(share, clock::nanoTime, clock);
+        traffic = new Traffic(share, clock::nanoTime, clock);
+        groups.subscribe(traffic::record);
+        offsets = new OffsetFeature(setup.cluster(), traffic, queries, share, runner);
+        fleet = new Fleet(groups, settings.fleetInterval(), share, clock::nanoTime);
+        checkpoints = new Checkpoints(fleet, setup.mode(), share, runner);
+        own = new OwnApplications(groups, offsets.tracker(), share, clock);
+        if (setup.ownApplicationsOnly()) {
+            fleet.showOwnGroupsOnly();
+            own.keepIn(checkpoints);
+        }
+        TrafficSource seen = TrafficSource.sharing(traffic, fleet);
+        ProducerCheckpoint.register(checkpoints, traffic, seen);
+        topologies = new TopologyWatcher(
+                fleet,
+                group -> traffic.topicUse(group).orElse(TopicUse.NONE),
+                offsets.tracker()::groupIds,
+                offsets.tracker()::committedTopics,
+                share,
+                clock);
+        groups.subscribe(topologies::record);
+        deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
+        ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
+        Waits waits = new Waits(setup, traffic, fleet, checkpoints, clock);
+        observers = Feature.inOrder(List.of(
+                waits.observers(),
+                groups,
+                new ClassicGroups(groups, share),
+                new ConsumerGroups(groups, traffic.names()::nameOf),
+                traffic,
+                offsets,
+                clients));
+        snapshots = new Snapshots(
+                newSources(),
+                fleet,
+                seen,
+                waits,
+                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share, clock),
+                share,
+                setup.telemetryShare(),
+                clock);
+        if (!setup.hasReaders() || setup.ownApplicationsOnly()) {
+            snapshots.offsets().doNotListGroups();
+        }
+        Optional<RiskChecks> risks = setup.hasReaders()
+                ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
+                : Optional.empty();
+        snapshots.offsets().ledgers().keepIn(checkpoints);
+        diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
+        diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
+        diagnoses.repeat(() -> Application.INTERVAL, () -> {
+            waits.sample();
+            diagnostician.tick();
+        });
+        brokerChecks = runner.newQueue("brokers-" + setup.cluster());
+        brokerChecks.repeat(() -> Application.INTERVAL, () -> {
+            // An application that has died of an outage no longer asks which brokers run.
+            if (diagnostician.problems().counts(any -> true).containsKey(Kind.BROKER_UNAVAILABLE)) {
+                waits.lookForReturn(queries);
+            }
+        });
+    }
+
+    /** Applies settings. Connections that are open keep their filters and observers. */
+    public void configure(ModelSettings next) {
+        ModelSettings previous = settings;
+        settings = next;
+        configureDescriptions(previous);
+        if (!next.telemetryInterval().equals(previous.telemetryInterval())
+                || !next.fleet().equals(previous.fleet())) {
+            stopFleetExchange();
+            fleet.reset(next.fleetInterval());
+        }
+        configureTelemetry(previous);
+        fleetExchange = fleetExchange.or(() -> next.fleet().map(this::startFleetExchange));
+        configureDiscovery(previous);
+        features = attach();
+        snapshots.use(newSources());
+        applications = isOn() ? Optional.of(newView()) : Optional.empty();
+        Optional<TopologyHistory> history =
+                next.descriptions().flatMap(store -> store.service().history());
+        diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
+        checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
+    }
+
+    /** Returns false for a plain relay: no feature needs the model, and nobody can look at it. */
+    private boolean isOn() {
+        return setup.hasReaders() || descriptions.isPresent() || telemetry.isPresent() || discovery.isPresent();
+    }
+
+    private void configureDescriptions(ModelSettings previous) {
+        Optional<DescriptionStore> store = settings.descriptions();
+        deployments.configure(store.map(DescriptionStore::changes).orElse(TopologyChangeSettings.OFF));
+        if (!previous.descriptions().map(DescriptionStore::settings).equals(store.map(DescriptionStore::settings))) {
+            descriptions = store.map(each -> new TopologyDescriptionFilters(
+                    each.service(),
+                    each.settings(),
+                    groups,
+                    setup.topologyListener(),
+                    setup.groupsShare(),
+                    clock::nanoTime));
+        }
+    }
+
+    private void configureTelemetry(ModelSettings previous) {
+        if (telemetry.isPresent() && settings.telemetryInterval().equals(previous.telemetryInterval())) {
+            settings.telemetry().ifPresent(telemetry.get()::configure);
+            return;
+        }
+        telemetry.ifPresent(TelemetryFilters::close);
+        telemetry = settings.telemetry()
+                .map(each -> new TelemetryFilters(
+                        setup.cluster(),
+                        each,
+                        setup.telemetryShare(),
+                        setup.groupsShare(),
+                        setup.telemetryListener(),
+                        runner));
+        telemetry.ifPresent(filters -> filters.nameTopicsWith(topologies::topicsRead));
+    }
+
+    private FleetExchange startFleetExchange(FleetTransport.Connector connector) {
+        FleetExchange exchange = new FleetExchange(
+                fleet,
+                setup.mode(),
+                telemetry.map(TelemetryFilters::exchange),
+                setup.telemetryShare(),
+                clock::nanoTime,
+                clock);
+        exchange.join(connector, runner.newQueue("fleet-" + setup.cluster()));
+        return exchange;
+    }
+
+    private void stopFleetExchange() {
+        fleetExchange.ifPresent(FleetExchange::close);
+        fleetExchange = Optional.empty();
+    }
+
+    private void configureDiscovery(ModelSettings previous) {
+        if (settings.discovery().equals(previous.discovery())) {
+            return;
+        }
+        discovery.ifPresent(Discovery::close);
+        discovery = settings.discovery()
+                .map(connector ->
+                        new Discovery(setup.cluster(), fleet, connector, queries, setup.groupsShare(), runner));
+        discovery.ifPresent(Discovery::start);
+        topologies.include(discovered());
+    }
+
+    private DiscoveredGroups discovered() {
+        return discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE);
+    }
+
+    /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
+    private Feature attach() {
+        return Feature.inOrder(List.of(
+                descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
+                descriptions
+                        .<Feature>map(each -> new DeploymentFilters(deployments, each, traffic::inputs))
+                        .orElse(Feature.NONE),
+                descriptions.map(Feature.class::cast).orElse(Feature.NONE),
+                telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
+                isOn() ? observers : Feature.NONE));
+    }
+
+    private ApplicationSources newSources() {
+        LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+        Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
+        Optional<DescriptionStore> store = settings.descriptions();
+        TopologyVersions versions = new TopologyVersions(
+                topologies,
+                live,
+                history,
+                store.map(each -> each.settings().maxBytes()).orElse(0),
+                store.map(DescriptionStore::lineage).orElse((group, version) -> {}),
+                setup.groupsShare(),
+                clock);
+        GroupCatalog catalog = new GroupCatalog(
+                setup.cluster(),
+                groups,
+                history,
+                versions,
+                deployments::find,
+                deployments::allowed,
+                setup.summaries(),
+                clock);
+        return new ApplicationSources(
+                catalog, versions, live, discovered(), settings.exportsDiscovered(), settings.norms());
+    }
+
+    private Applications newView() {
+        Applications all = new Applications(snapshots, diagnostician, setup.telemetryShare());
+        return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return features.filters(connection);
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return features.observers(connection);
+    }
+
+    @Override
+    public void clusterIdReported(String clusterId) {
+        features.clusterIdReported(clusterId);
+    }
+
+    @Override
+    public void connectFailed(Broker broker, String reason) {
+        features.connectFailed(broker, reason);
+    }
+
+    @Override
+    public void relayStalled(Duration length) {
+        features.relayStalled(length);
+    }
+
+    /** Returns the applications that readers may see, or empty for a plain relay. */
+    public Optional<Applications> applications() {
+        return applications;
+    }
+
+    public RollingDeployments deployments() {
+        return deployments;
+    }
+
+    /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
+    @Override
+    public void close() {
+        diagnoses.close();
+        brokerChecks.close();
+        diagnostician.close();
+        discovery.ifPresent(Discovery::close);
+        stopFleetExchange();
+        telemetry.ifPresent(TelemetryFilters::close);
+        offsets.close();
+    }
+}

@@ -1,0 +1,27 @@
+package dev.topoxy.filters.monitor;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.monitor.observe.telemetry.TelemetryListener;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+
+/**
+ * What stays the same for the life of a {@link ClusterModel}.
+ *
+ * @param cluster the name of the cluster
+ * @param hasReaders whether anybody can look at the applications
+ * @param ownApplicationsOnly whether readers only see the applications whose clients use this proxy
+ * @param groupsShare holds groups, members, offsets and problems
+ * @param telemetryShare holds the metrics that clients report
+ */
+public record ModelSetup(
+        String cluster,
+        Mode mode,
+        boolean hasReaders,
+        boolean ownApplicationsOnly,
+        HeapShare groupsShare,
+        HeapShare telemetryShare,
+        TopologySummaryCache summaries,
+        TopologyListener topologyListener,
+        TelemetryListener telemetryListener) {}

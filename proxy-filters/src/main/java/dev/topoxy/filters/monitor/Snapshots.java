@@ -1,0 +1,237 @@
+package dev.topoxy.filters.monitor;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.model.application.ActivityLog;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
+import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.LagHistories;
+import dev.topoxy.filters.monitor.model.application.Ledger;
+import dev.topoxy.filters.monitor.model.application.MemberLog;
+import dev.topoxy.filters.monitor.model.application.RestoreAssessment;
+import dev.topoxy.filters.monitor.model.application.Restores;
+import dev.topoxy.filters.monitor.model.application.TrafficSource;
+import dev.topoxy.filters.monitor.model.application.WaitSource;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.filters.monitor.model.restore.ChangelogReader;
+import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
+import dev.topoxy.filters.monitor.observe.telemetry.MetricsHistory;
+import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.filters.support.ModelClock;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Knows which applications exist, and collects the facts about one in an {@link Application}. They come from the proxies,
+ * or from the brokers if it was discovered. Thread-safe, but only the diagnosis may {@link #advance}.
+ */
+final class Snapshots {
+
+    private final Fleet fleet;
+    private final TrafficSource traffic;
+    private final WaitSource waits;
+    private final ClusterOffsets offsets;
+    private final MemberLog memberLog;
+    private final LagHistories lags;
+    private final ActivityLog activity;
+    private final HeapShare share;
+    private final ModelClock clock;
+    private volatile ApplicationSources sources;
+    private volatile Set<String> alsoListed = Set.of();
+
+    Snapshots(
+            ApplicationSources sources,
+            Fleet fleet,
+            TrafficSource traffic,
+            WaitSource waits,
+            ClusterOffsets offsets,
+            HeapShare share,
+            HeapShare telemetryShare,
+            ModelClock clock) {
+        this.sources = sources;
+        this.fleet = fleet;
+        this.traffic = traffic;
+        this.waits = waits;
+        this.offsets = offsets;
+        this.share = share;
+        this.clock = clock;
+        memberLog = new MemberLog(fleet, share, clock);
+        lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
+        activity = new ActivityLog(telemetryShare.part(HeapPart.ACTIVITY), clock::nanoTime);
+    }
+
+    ApplicationSources sources() {
+        return sources;
+    }
+
+    /** Replaces the sources. The past of the applications is kept. */
+    void use(ApplicationSources next) {
+        sources = next;
+    }
+
+    /** Replaces the applications that exist because they have problems, even if nothing else is known about them. */
+    void alsoList(Set<String> names) {
+        alsoListed = names;
+    }
+
+    Fleet fleet() {
+        return fleet;
+    }
+
+    ClusterOffsets offsets() {
+        return offsets;
+    }
+
+    GroupActivity activity(String name) {
+        return activity.of(name);
+    }
+
+    List<RejectedClient> rejectedClients() {
+        return traffic.rejectedClients();
+    }
+
+    /** Returns the applications of which more is known than a stored description, in a new set. */
+    Set<String> observedNames() {
+        Set<String> names = new HashSet<>(sources.metrics().groupIds());
+        names.addAll(fleet.groupIds());
+        names.addAll(offsets.groupIds());
+        names.addAll(waits.loadingGroupIds());
+        names.addAll(sources.discovered().ids());
+        return names;
+    }
+
+    /** Returns the applications for which {@link #exportedOffsets} may find partitions. */
+    Set<String> exportedNames() {
+        Set<String> names = new HashSet<>(offsets.groupIds());
+        if (sources.exportsDiscovered()) {
+            names.addAll(sources.discovered().ids());
+        }
+        return names;
+    }
+
+    /** Returns the partitions that this proxy answers for. A discovered application is left to any proxy that follows it. */
+    GroupOffsets exportedOffsets(String name) {
+        ApplicationSources from = sources;
+        return from.exportsDiscovered() && from.discovered().find(name).isPresent() && offsets.isUnknownToOthers(name)
+                ? of(name).offsets()
+                : offsets.here(name);
+    }
+
+    /** Returns all applications, sorted. */
+    List<String> names() {
+        Set<String> names = new TreeSet<>(sources.catalog().ids());
+        names.addAll(observedNames());
+        names.addAll(alsoListed);
+        return names.stream().filter(name -> !isGone(name)).toList();
+    }
+
+    /** Returns an application, if anything is known about it. */
+    Optional<Application> find(String name) {
+        return isGone(name)
+                ? Optional.empty()
+                : Optional.of(of(name))
+                        .filter(application -> application.reported().isPresent()
+                                || !application.membership().equals(Membership.NONE)
+                                || !application.offsets().partitions().isEmpty()
+                                || !application.restores().equals(Restores.NONE)
+                                || alsoListed.contains(name)
+                                || sources.catalog().group(name).isPresent());
+    }
+
+    /** A deleted application exists as long as its description is stored. */
+    private boolean isGone(String name) {
+        return isDeleted(name)
+                && !alsoListed.contains(name)
+                && sources.catalog().summary(name).isEmpty();
+    }
+
+    /** Returns whether the brokers no longer have a group, so that its former members do not matter. */
+    private boolean isDeleted(String name) {
+        return offsets.isDeleted(name)
+                && fleet.membership(name).members().isEmpty()
+                && waits.readers(name).readers().stream().noneMatch(ChangelogReader::isOpen)
+                && sources.discovered().find(name).isEmpty();
+    }
+
+    /** Returns why facts about any application may have been dropped, and what to do. */
+    Optional<String> shortage() {
+        return share.shortage();
+    }
+
+    /** Returns false while members of a group may have been dropped for lack of memory. */
+    boolean knowsMembers(String name) {
+        return whyMembersUnknown(name).isEmpty();
+    }
+
+    /** Returns why members of a group may have been dropped, and what to do. */
+    Optional<String> whyMembersUnknown(String name) {
+        if (share.isFull()) {
+            return share.shortage();
+        }
+        return share.part(HeapPart.SUMMARIES)
+                .shortage()
+                .or(() -> share.part(HeapPart.PLAIN_CONSUMERS)
+                        .shortage()
+                        .filter(any -> !isStreams(fleet.membership(name))));
+    }
+
+    private static boolean isStreams(Membership membership) {
+        return !membership.equals(Membership.NONE) && !membership.isPlainConsumer();
+    }
+
+    /** Returns a snapshot, which is empty if nothing is known. Changes nothing. */
+    Application of(String name) {
+        return take(name, offsets::find, known -> activity.of(name));
+    }
+
+    /** Adds the present to the past of an application, and returns a snapshot. */
+    Application advance(String name) {
+        memberLog.update(name);
+        traffic.learnMembers(name);
+        Application application = take(name, offsets::update, known -> activity.update(known, waits.waits(name)));
+        lags.record(application);
+        return application;
+    }
+
+    /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
+    private Application take(
+            String name,
+            BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions,
+            Function<Application, GroupActivity> threads) {
+        ApplicationSources from = sources;
+        Optional<MetricsHistory> reported = from.metrics().history(name);
+        Optional<DiscoveredGroup> discovered = from.discovered().find(name);
+        Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
+                .observed(fleet.observed(name))
+                .membership(discovered
+                        .map(DiscoveredGroup::membership)
+                        .orElseGet(() -> isDeleted(name) ? Membership.NONE : fleet.membership(name)))
+                .reported(from.metrics().current(name))
+                .history(lags.lastHour(name, reported).or(() -> reported))
+                .deployment(from.catalog().deployment(name))
+                .topology(from.catalog().topologyState(name))
+                .memberHistory(memberLog.of(name))
+                .topicUse(traffic.topicUse(name))
+                .errors(traffic.errors(name))
+                .obstacles(waits.obstacles(name))
+                .discovered(discovered)
+                .norm(from.norms().of(name));
+        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), () -> offsets.facts(name)));
+        Application known = builder.build();
+        Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
+
+        builder.offsets(partitions.apply(known, polled))
+                .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY));
+        return builder.activity(threads.apply(builder.build())).build();
+    }
+}

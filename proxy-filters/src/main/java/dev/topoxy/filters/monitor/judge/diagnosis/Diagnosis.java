@@ -1,0 +1,117 @@
+package dev.topoxy.filters.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
+public final class Diagnosis {
+
+    /** Finds problems of some kinds. Has no state, and stops returning a problem within 100 seconds of the recovery. */
+    @FunctionalInterface
+    interface Rule {
+
+        /** Returns the problems in no particular order. */
+        List<Problem> find(Application application);
+    }
+
+    /** Rules that report what has been seen. */
+    private static final List<Rule> RULES = List.of(
+            // The brokers say why.
+            ErrorDiagnosis::of,
+            TransactionDiagnosis::of,
+            // Records wait.
+            LagDiagnosis::of,
+            RestoreDiagnosis::of,
+            // Records are lost, or count twice.
+            LossDiagnosis::of,
+            StreamTimeDiagnosis::of,
+            // Something repeats.
+            RepetitionDiagnosis::of,
+            // Clients report trouble.
+            MetricsDiagnosis::of,
+            // A classic application has changed its topology.
+            TopologyDiagnosis::of,
+            // A new version does not start.
+            DeploymentDiagnosis::of);
+
+    /** Rules that conclude from missing members, which is only valid if this proxy has forgotten none. */
+    private static final List<Rule> MEMBER_RULES = List.of(
+            application -> RestoreDiagnosis.withRestarts(application, RestartDiagnosis.of(application)),
+            StopDiagnosis::of,
+            MembershipDiagnosis::of);
+
+    private Diagnosis() {}
+
+    /**
+     * Returns the problems in no particular order.
+     *
+     * @param membersKnown false if this proxy may have forgotten members, which is not the fault of the application
+     */
+    public static List<Problem> of(Application application, boolean membersKnown) {
+        if (application.discovered().isPresent()) {
+            return DiscoveryDiagnosis.of(application, application.discovered().get());
+        }
+        if (!application.observed().isComplete()) {
+            // All other rules conclude something from what has not happened.
+            return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
+        }
+        List<Problem> found = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
+                .flatMap(rule -> rule.find(application).stream())
+                .toList();
+        return BrokerDiagnosis.withCauses(application, found);
+    }
+
+    /**
+     * Returns the stores that were restored without the start of their changelog. That is no loss for a window store,
+     * unless its changelog keeps too little.
+     *
+     * @param keepTooLittle returns the changelogs whose settings do not fit their store
+     */
+    public static List<Problem> ofTrimmedChangelogs(Application application, Supplier<Set<String>> keepTooLittle) {
+        return LossDiagnosis.ofTrimmed(application, keepTooLittle);
+    }
+
+    /** Returns whether there is evidence that the application runs and keeps up with all its partitions, or is a job between two runs. */
+    public static boolean isWorking(Application application) {
+        return application.observed().isComplete()
+                && !followsPause(application)
+                && (StopDiagnosis.isInRegularPause(application) || (runs(application) && isKeepingUp(application)));
+    }
+
+    private static boolean runs(Application application) {
+        return application.hasLiveMembers()
+                || (application.membership().equals(Membership.NONE) && !isStopped(application));
+    }
+
+    /** Returns whether a proxy was paused so recently that no new problem is reported. */
+    static boolean followsPause(Application application) {
+        return !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), application.time());
+    }
+
+    /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */
+    private static boolean isKeepingUp(Application application) {
+        GroupOffsets offsets = application.offsets();
+        return offsets.partitions().isEmpty()
+                ? application.consumedPerSecond().orElse(0) > 0
+                : offsets.isKeepingUp(application.time());
+    }
+
+    /** Returns whether a wait for a broker may be the only reason why an application has no live member. */
+    public static boolean mayBeCutOff(Application application) {
+        return StopDiagnosis.brokerWait(application).isPresent();
+    }
+
+    /** Returns whether there is evidence that no instance has run for about a minute. */
+    public static boolean isStopped(Application application) {
+        return application
+                .discovered()
+                .map(DiscoveryDiagnosis::isStopped)
+                .orElseGet(() -> StopDiagnosis.isStopped(application));
+    }
+}

@@ -1,0 +1,311 @@
+package dev.topoxy.filters.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Blockage;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.OpenTransaction;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.model.application.Patience;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Finds, from offsets, partitions whose records wait too long in a running application. */
+final class LagDiagnosis {
+
+    /** The subject of a problem with blocked partitions. */
+    static final String BLOCKED = "blocked";
+
+    /** Overdue records that are always acceptable. */
+    private static final int FEW = 20;
+
+    /** Part of the lag that counts as nearly all. */
+    private static final double NEARLY_ALL = 0.8;
+
+    private final Application application;
+    private final GroupOffsets offsets;
+    private final List<Problem> problems = new ArrayList<>();
+
+    private LagDiagnosis(Application application) {
+        this.application = application;
+        this.offsets = application.offsets();
+    }
+
+    /** Returns the problems in no particular order. */
+    static List<Problem> of(Application application) {
+        LagDiagnosis diagnosis = new LagDiagnosis(application);
+        if (application.hasLiveReaders()) {
+            diagnosis.findSilentMembers();
+            diagnosis.findOpenTransactions();
+            diagnosis.findBlockedMembers();
+            diagnosis.findSlowMembers();
+        }
+        return diagnosis.problems;
+    }
+
+    private Map<String, List<PartitionOffsets>> grouped(
+            Predicate<PartitionOffsets> condition, Function<PartitionOffsets, String> key) {
+        return offsets.partitions().stream()
+                .filter(condition)
+                .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Returns a clause about all but the first of some partitions, or nothing if there is only one. */
+    static String others(List<?> partitions) {
+        int more = partitions.size() - 1;
+        return more == 0
+                ? ""
+                : ", and " + HumanReadable.plural(more, "more partition") + (more == 1 ? " is" : " are") + " affected";
+    }
+
+    private void findOpenTransactions() {
+        grouped(each -> each.state() == PartitionState.HELD, PartitionOffsets::topic)
+                .forEach(this::addOpenTransaction);
+    }
+
+    private void addOpenTransaction(String topic, List<PartitionOffsets> partitions) {
+        PartitionOffsets first = partitions.get(0);
+        OpenTransaction open = first.openTransaction().orElseThrow();
+        Optional<String> id = open.transactionalId();
+        Problem problem = locate(
+                        Problem.of(
+                                Kind.OPEN_TRANSACTION,
+                                topic,
+                                "An open transaction blocks partition " + first.partition() + " of " + topic
+                                        + " at offset " + open.offset(),
+                                id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
+                                        + HumanReadable.duration(open.age()) + others(partitions) + ". "
+                                        + waiting(lag(partitions))
+                                        + " behind it. Its producer is slow, hangs or has died, which its log shows."
+                                        + " The broker aborts it after that producer's transaction.timeout.ms.",
+                                application.time().minus(open.age())),
+                        first,
+                        open.offset())
+                .withCommand(ShellCommand.DESCRIBE_PRODUCERS, topic, first.partition());
+        problems.add(id.map(name -> problem.mentioning(name, Optional.empty())).orElse(problem));
+    }
+
+    /** Nobody takes over the partitions of a silent member until its session ends, which may take many minutes. */
+    private void findSilentMembers() {
+        Map<String, Member> missed = application.membership().members().stream()
+                .filter(member ->
+                        Patience.RESTART.isOverAfter(application.observed().since(member.lastSeen())))
+                .collect(Collectors.toMap(Member::id, member -> member, (one, other) -> one));
+        List<PartitionOffsets> unattended = offsets.in(PartitionState.UNATTENDED).stream()
+                .filter(each -> each.member().filter(missed::containsKey).isPresent())
+                .filter(each -> each.backlog().map(Backlog::holdsRecords).orElse(true))
+                .toList();
+        if (unattended.isEmpty()) {
+            return;
+        }
+        List<Member> silent = unattended.stream()
+                .flatMap(each -> each.member().stream())
+                .map(missed::get)
+                .toList();
+        Instant since = silent.stream()
+                .map(Member::lastSeen)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        PartitionOffsets first = unattended.get(0);
+        problems.add(Problem.of(
+                        Kind.NO_PROGRESS,
+                        "silent",
+                        "Nobody reads " + unattended.size() + " of "
+                                + HumanReadable.plural(offsets.partitions().size(), "partition"),
+                        HumanReadable.names(silent.stream()
+                                        .map(Member::instance)
+                                        .distinct()
+                                        .toList()) + " sent no heartbeat for "
+                                + HumanReadable.duration(Duration.between(since, application.time())) + ". "
+                                + (first.backlog().isPresent()
+                                        ? waiting(lag(unattended)) + " in "
+                                                + HumanReadable.names(unattended.stream()
+                                                        .map(PartitionOffsets::topic)
+                                                        .distinct()
+                                                        .toList())
+                                                + ". "
+                                        : "")
+                                + Advice.forSilent(application, missed::containsKey, since)
+                                + " The others take over after session.timeout.ms, or when you remove its members from the group.",
+                        since)
+                .inTopic(first.topic())
+                .inPartition(OptionalInt.of(first.partition()))
+                .atMember(first.member()));
+    }
+
+    private void findBlockedMembers() {
+        List<PartitionOffsets> blocked = offsets.in(PartitionState.BLOCKED).stream()
+                .sorted(Comparator.comparing((PartitionOffsets each) ->
+                                each.blockage().orElseThrow().age())
+                        .reversed())
+                .toList();
+        if (blocked.isEmpty()) {
+            return;
+        }
+        PartitionOffsets first = blocked.get(0);
+        Blockage longest = first.blockage().orElseThrow();
+        Instant since = application.time().minus(longest.age());
+        long records = blocked.stream()
+                .flatMap(each -> each.blockage().stream())
+                .mapToLong(Blockage::records)
+                .sum();
+        boolean exact = blocked.stream().allMatch(each -> each.backlog().isPresent());
+        List<String> instances = blocked.stream()
+                .flatMap(each -> each.member().flatMap(application.instances()::ofMember).stream())
+                .distinct()
+                .toList();
+        problems.add(locate(
+                Problem.of(
+                        Kind.NO_PROGRESS,
+                        BLOCKED,
+                        "Blocked at offset " + longest.offset() + " of " + first.topic() + ", partition "
+                                + first.partition(),
+                        (instances.isEmpty()
+                                        ? "Nothing was committed"
+                                        : HumanReadable.names(instances) + " committed nothing")
+                                + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
+                                + (exact ? "" : "At least ") + waiting(records)
+                                + ". "
+                                + Advice.forBlocked(application, first.member(), since),
+                        since),
+                first,
+                longest.offset()));
+    }
+
+    /** A member may work off one partition after another, so its partitions only count together. */
+    private void findSlowMembers() {
+        List<PartitionOffsets> behind = grouped(
+                        each -> each.state() == PartitionState.BEHIND
+                                && each.trend().isPresent(),
+                        each -> each.member().orElse(""))
+                .values()
+                .stream()
+                .filter(this::isFallingBehind)
+                .flatMap(List::stream)
+                .toList();
+        behind.stream()
+                .collect(Collectors.groupingBy(PartitionOffsets::topic, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .max(Comparator.comparingLong(LagDiagnosis::lag))
+                .ifPresent(this::addFallingBehind);
+    }
+
+    private boolean isFallingBehind(List<PartitionOffsets> partitions) {
+        Trend trend = Trend.sum(partitions).orElseThrow();
+        if (partitions.stream().noneMatch(each -> each.timeliness() == Timeliness.LATE)) {
+            return false;
+        } else if (application.norm().maxDelay().isPresent()) {
+            return Patience.BEHIND.isOverAfter(trend.behind()) && !trend.shrinks();
+        }
+        long overdue = partitions.stream()
+                .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
+                .sum();
+        boolean isFarBehind = Patience.FAR_BEHIND.isOverAfter(trend.behind())
+                && overdue
+                        >= trend.consumedPerSecond()
+                                * Patience.FAR_BEHIND.duration().toSeconds();
+        return overdue >= FEW
+                && Patience.BEHIND.isOverAfter(trend.behind())
+                && (isFarBehind ? !trend.shrinks() : trend.grows());
+    }
+
+    private void addFallingBehind(List<PartitionOffsets> behind) {
+        String topic = behind.get(0).topic();
+        GroupOffsets inTopic = offsets.only(each -> each.topic().equals(topic));
+        long records = lag(inTopic.partitions());
+        Trend trend = Trend.sum(behind).orElseThrow();
+        int total = inTopic.partitions().size();
+        String scope = behind.size() < total ? ", counting " + behind.size() + " of " + total + " partitions" : "";
+        String text = (inTopic.lag().isPresent() ? "" : "At least ") + waiting(records)
+                + inTopic.age()
+                        .map(age -> ", the oldest for " + HumanReadable.duration(age))
+                        .orElse("") + ". "
+                + rate(trend.arrivingPerSecond()) + " arrive per second, and " + rate(trend.consumedPerSecond())
+                + " are processed" + scope + ". "
+                + application
+                        .norm()
+                        .maxDelay()
+                        .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
+                        .orElse("");
+        PartitionOffsets highest = behind.stream()
+                .max(Comparator.comparingLong(PartitionOffsets::leastLag))
+                .orElseThrow();
+        List<PartitionOffsets> ofMember =
+                inTopic.only(each -> each.member().equals(highest.member())).partitions();
+        Optional<String> instance = highest.member().flatMap(application.instances()::ofMember);
+        Instant since = application.time().minus(trend.behind());
+        MainActivity activity = MainActivity.ofMember(application, highest.member(), since);
+        Function<String, Problem> problem =
+                advice -> Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text + advice, since)
+                        .inTopic(topic);
+        if (total > 1 && highest.leastLag() >= NEARLY_ALL * records) {
+            problems.add(locate(
+                    problem.apply("Nearly all are in partition " + highest.partition()
+                            + ", so more instances do not help. " + activity.whySlow("spread the keys more evenly")),
+                    highest,
+                    highest.backlog()
+                            .map(Backlog::offset)
+                            .or(() -> highest.commit().map(PartitionOffsets.Commit::offset))
+                            .orElse(0L)));
+        } else if (instance.isPresent()
+                && ofMember.size() < inTopic.partitions().size()
+                && lag(ofMember) >= NEARLY_ALL * records) {
+            problems.add(problem.apply("Nearly all are at " + instance.get() + ". "
+                            + activity.whySlow("find out what sets this instance apart"))
+                    .atMember(highest.member()));
+        } else {
+            problems.add(problem.apply(activity.whySlow(scaling(highest.member()))));
+        }
+    }
+
+    /** A further thread only gets work if a member has more than one task or partition. */
+    private String scaling(Optional<String> member) {
+        long tasks = application.activeTasks().values().stream()
+                .filter(owner -> member.equals(Optional.of(owner)))
+                .count();
+        long partitions =
+                offsets.only(each -> each.member().equals(member)).partitions().size();
+        return (tasks > 0 ? tasks : partitions) > 1
+                ? "add threads or instances"
+                : "use a topic with more partitions, because a further instance would get none";
+    }
+
+    private Problem locate(Problem problem, PartitionOffsets partition, long offset) {
+        return problem.inTopic(partition.topic())
+                .inPartition(OptionalInt.of(partition.partition()))
+                .atOffset(offset)
+                .inTask(application.taskOf(partition.topic(), partition.partition()))
+                .atMember(partition.member());
+    }
+
+    private static long lag(List<PartitionOffsets> partitions) {
+        return partitions.stream().mapToLong(PartitionOffsets::leastLag).sum();
+    }
+
+    private static String waiting(long records) {
+        return HumanReadable.plural(records, "record") + (records == 1 ? " waits" : " wait");
+    }
+
+    private static String rate(double perSecond) {
+        return Math.round(perSecond * 10) < 100
+                ? String.valueOf(Math.round(perSecond * 10) / 10.0)
+                : HumanReadable.count(perSecond);
+    }
+}

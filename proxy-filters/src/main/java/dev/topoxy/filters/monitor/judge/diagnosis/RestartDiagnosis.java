@@ -1,0 +1,220 @@
+package dev.topoxy.filters.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Trigger;
+import dev.topoxy.filters.monitor.judge.diagnosis.Loop.Round;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.MemberHistory.Run;
+import dev.topoxy.filters.monitor.model.application.MemberState;
+import dev.topoxy.filters.monitor.model.application.Patience;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds instances that restart and threads that are replaced, again and again. In such a loop, new members end one after
+ * the other. In a rolling restart or after scaling, they stay.
+ */
+final class RestartDiagnosis {
+
+    private final Application application;
+    private final List<Run> runs;
+    private final Map<String, MemberState> states;
+
+    private RestartDiagnosis(Application application) {
+        this.application = application;
+        runs = application.memberHistory().runs();
+        states = application.membership().members().stream()
+                .collect(Collectors.toMap(Member::id, application::stateOf, (one, other) -> one));
+    }
+
+    static List<Problem> of(Application application) {
+        if (application.memberHistory().runs().size() < Loop.ROUNDS) {
+            return List.of();
+        }
+        RestartDiagnosis diagnosis = new RestartDiagnosis(application);
+        return Stall.of(application).flatMap(diagnosis::withoutProgress).or(diagnosis::withProgress).stream()
+                .toList();
+    }
+
+    /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
+    private Optional<Problem> withoutProgress(Stall stall) {
+        List<Run> ended = inSuccession(runs.stream()
+                .filter(run -> isRestartDuring(stall, run) && (hasEndedSoon(run) || wasRestartedSoon(run))));
+        Loop loop = Loop.ofRuns(application, rounds(ended), Optional.of(stall));
+        if (loop.size() == 0) {
+            return Optional.empty();
+        }
+        Optional<Run> current = successor(ended, runs);
+        int restarts = loop.size() + (current.isPresent() ? 1 : 0);
+        // A longer run restores its state or waits for something. Without any, the record is still there.
+        boolean isOver = current.filter(run -> loop.isOutlastedBy(round(run))).isPresent()
+                || Patience.SLOW_ROUND.hasPassed(current.map(Run::end).orElse(loop.end()), application.time());
+        if (restarts < Loop.ROUNDS || isOver) {
+            return Optional.empty();
+        }
+        boolean threads = areReplacedThreads(ended, loop);
+        return Optional.of(stall.locate(
+                Problem.of(
+                        threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP,
+                        "",
+                        (threads ? "Threads were replaced " : "Restarted ") + restarts + " times without getting past "
+                                + stall.position(),
+                        (stall.alternatives() + " " + whereToLook(last(ended), threads)).strip(),
+                        loop.start()),
+                application));
+    }
+
+    /**
+     * The first start of a new application is no restart. If the last commit was lost together with a sidecar, the stall
+     * is only noticed after the first restart.
+     */
+    private boolean isRestartDuring(Stall stall, Run run) {
+        if (stall.hasCommitted() && run.start().isAfter(stall.since())) {
+            return true;
+        }
+        return !Patience.COMMIT.hasPassed(run.start(), stall.since())
+                && runs.stream().anyMatch(run::follows);
+    }
+
+    private Optional<Problem> withProgress() {
+        return runs.stream()
+                .collect(Collectors.groupingBy(run -> run.client().replica(), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .flatMap(ofReplica -> withProgress(ofReplica).stream())
+                .findFirst();
+    }
+
+    private Optional<Problem> withProgress(List<Run> ofReplica) {
+        List<Run> failed = inSuccession(ofReplica.stream().filter(this::hasFailed));
+        Loop loop = Loop.ofRuns(application, rounds(failed), Optional.empty());
+        if (!loop.isLoop()) {
+            return Optional.empty();
+        }
+        boolean isOver = successor(failed, ofReplica)
+                .map(run -> hasEnded(run) || loop.isOverdueAt(run.start()) || loop.isOutlastedBy(round(run)))
+                .orElseGet(() -> loop.isOverdueAt(application.time()));
+        if (isOver) {
+            return Optional.empty();
+        }
+        boolean threads = areReplacedThreads(failed, loop);
+        return Optional.of(Problem.of(
+                threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP,
+                "",
+                last(failed).client().instance() + (threads ? " keeps replacing its threads" : " keeps restarting"),
+                (threads ? "A thread" : "It") + " has ended " + loop.size() + " times in "
+                        + HumanReadable.duration(Duration.between(loop.start(), loop.end()))
+                        + ", lately within " + HumanReadable.duration(loop.longestRound()) + " of its start. "
+                        + whereToLook(last(failed), threads),
+                loop.start()));
+    }
+
+    /** Only an exception replaces a thread. A process is also ended by its platform. */
+    private static String whereToLook(Run run, boolean threads) {
+        return "Look for an exception in the log of " + run.client().located() + ". " + Advice.EXCEPTIONS
+                + (threads ? "" : " Without an exception, look for a memory limit or a failing liveness probe.");
+    }
+
+    private MemberState stateOf(Run run) {
+        return states.getOrDefault(run.member(), MemberState.GONE);
+    }
+
+    private boolean hasEnded(Run run) {
+        return run.left().isPresent() || stateOf(run) == MemberState.GONE;
+    }
+
+    private boolean hasEndedSoon(Run run) {
+        // A client that was too slow leaves, but still runs.
+        return hasEnded(run)
+                && !run.left().equals(Optional.of(Trigger.POLL_TIMEOUT))
+                && !Patience.SLOW_ROUND.isOverAfter(run.length());
+    }
+
+    /**
+     * Returns whether a member has fallen silent, and another process has started in its place. It is still listed until
+     * its session expires.
+     */
+    private boolean wasRestartedSoon(Run run) {
+        // A classic group accepts the next process only after that, so one that runs already is another instance.
+        return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
+                && stateOf(run) == MemberState.SILENT
+                && !Patience.SLOW_ROUND.isOverAfter(run.length())
+                && runs.stream()
+                        .anyMatch(next -> next.follows(run)
+                                && next.client().replica().equals(run.client().replica())
+                                && !next.client().isInProcessOf(run.client()));
+    }
+
+    /** A plain consumer that leaves after a short time may be a job that has done its work. */
+    private boolean hasFailed(Run run) {
+        boolean killed = run.leavesOnClose() && run.left().isEmpty();
+        boolean isShort = run.client().thread().isPresent() && !Patience.SHORT_RUN.isOverAfter(run.length());
+        return (hasEndedSoon(run) || wasRestartedSoon(run)) && (killed || isShort || isReplacedThread(run));
+    }
+
+    /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
+    private boolean areReplacedThreads(List<Run> ended, Loop loop) {
+        List<Run> rounds = ended.subList(ended.size() - loop.size(), ended.size());
+        long replaced = rounds.stream().filter(this::isReplacedThread).count();
+        long restarted = rounds.stream()
+                .filter(run -> !isReplacedThread(run) && application.observed().includes(run.end()))
+                .count();
+        return replaced > 0 && replaced >= restarted;
+    }
+
+    /**
+     * Returns whether the process has started one thread with another number after this one. A restart may keep the
+     * process id, but it starts all threads together, and with the same numbers.
+     */
+    private boolean isReplacedThread(Run ended) {
+        List<Run> later = runs.stream()
+                .filter(run -> run.client().isInProcessOf(ended.client()) && run.follows(ended))
+                .toList();
+        if (later.isEmpty()) {
+            return false;
+        }
+        Run next = later.get(0);
+        return !next.client().thread().equals(ended.client().thread())
+                && later.stream()
+                        .skip(1)
+                        .allMatch(run -> run.follows(next) || Patience.SAME_ROUND.hasPassed(next.start(), run.start()));
+    }
+
+    /** Returns as many of the runs as possible, of which each follows the previous one. */
+    private static List<Run> inSuccession(Stream<Run> ended) {
+        List<Run> succession = new ArrayList<>();
+        for (Run run : ended.sorted(Comparator.comparing(Run::end)).toList()) {
+            if (succession.isEmpty() || run.follows(last(succession))) {
+                succession.add(run);
+            }
+        }
+        return succession;
+    }
+
+    /** Returns the first of the candidates that began after the ended runs. */
+    private static Optional<Run> successor(List<Run> ended, List<Run> candidates) {
+        return candidates.stream().filter(run -> run.follows(last(ended))).findFirst();
+    }
+
+    private static List<Round> rounds(List<Run> runs) {
+        return runs.stream().map(RestartDiagnosis::round).toList();
+    }
+
+    private static Round round(Run run) {
+        return new Round(run.start(), run.end());
+    }
+
+    private static Run last(List<Run> runs) {
+        return runs.get(runs.size() - 1);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.topoxy.filters.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Explains why an application without a problem is not known to be healthy. */
+public final class UnknownStatus {
+    private UnknownStatus() {}
+
+    /** Returns the reason, as sentences for the user. */
+    public static String reason(Application application) {
+        GroupOffsets offsets = application.offsets();
+        return application
+                .observed()
+                .whyIncomplete()
+                .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
+                        .filter(any -> Diagnosis.followsPause(application)))
+                .or(() -> noMember(application))
+                .or(() -> notCurrent(offsets))
+                .or(offsets::whyUnknown)
+                // The status is that of the last diagnosis, which may be a few seconds older than this snapshot.
+                .orElse(
+                        offsets.partitions().isEmpty()
+                                ? "Topoxy does not know yet which partitions the application reads."
+                                : "Topoxy has not confirmed yet that all partitions are current.");
+    }
+
+    private static Optional<String> noMember(Application application) {
+        if (application.hasLiveReaders()) {
+            return Optional.empty();
+        }
+        String silence =
+                application.membership().members().isEmpty() ? "No member is known to run." : "All members are silent.";
+        return Optional.of(silence
+                + StopDiagnosis.brokerWait(application)
+                        .map(wait -> " " + wait.advice())
+                        .orElse(""));
+    }
+
+    private static Optional<String> notCurrent(GroupOffsets offsets) {
+        String states = offsets.only(each -> each.state() != PartitionState.CURRENT).byState().entrySet().stream()
+                .map(each -> clause(each.getValue(), each.getKey()))
+                .collect(Collectors.joining("; "));
+        String why = offsets.in(PartitionState.UNKNOWN).stream()
+                .flatMap(each -> each.whyUnknown().stream())
+                .findFirst()
+                .map(reason -> " " + reason)
+                .orElse("");
+        return states.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Not all partitions are current: " + states + "." + why);
+    }
+
+    private static String clause(List<PartitionOffsets> partitions, PartitionState state) {
+        return HumanReadable.names(
+                        partitions.stream().map(each -> each.name().toString()).toList())
+                + (partitions.size() == 1 ? " is " : " are ")
+                + state.name().toLowerCase(Locale.ROOT);
+    }
+}

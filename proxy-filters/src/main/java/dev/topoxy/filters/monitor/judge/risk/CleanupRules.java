@@ -1,0 +1,164 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.filters.monitor.observe.offset.LogSettings;
+import dev.topoxy.filters.monitor.observe.offset.RequestedTopics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds topics whose cleanup policy does not fit their purpose. Kafka Streams only sets it when it creates a topic. */
+final class CleanupRules {
+
+    /** The stores of a join of two streams, with generated names and with given ones. */
+    private static final Pattern JOIN_STORE =
+            Pattern.compile("(?:KSTREAM-(?:JOIN|OUTER)(?:THIS|OTHER)-\\d{10}|-(?:this|other)-join)-store-changelog$");
+
+    /** All other stores with generated names, none of which retains duplicates. */
+    private static final Pattern GENERATED_STORE = Pattern.compile("STATE-STORE-\\d{10}-changelog$");
+
+    /** What Kafka Streams adds to the retention of a window store by default. */
+    private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
+
+    private static final String UNLIMITED = "retention.ms=-1,retention.bytes=-1";
+    private static final String NOT_NOTICED =
+            " Running instances keep their local state, so the loss shows after the next restore, without an error.";
+
+    private static final Fact.Why UNKNOWN_STORE = Fact.Why.of(
+            Cause.UNCERTAIN,
+            "These changelogs delete old records, which is only right for window stores. Topoxy does not know the kind of store.");
+
+    private final Inspection inspection;
+
+    private CleanupRules(Inspection inspection) {
+        this.inspection = inspection;
+    }
+
+    static void apply(Inspection inspection) {
+        CleanupRules rules = new CleanupRules(inspection);
+        TopicRoles roles = inspection.roles();
+        Map<String, CleanupPolicy> requested = inspection
+                .need(inspection.requestedTopics(), Kind.CHANGELOG_NOT_COMPACTED, Kind.CHANGELOG_EXPIRES)
+                .map(RequestedTopics::changelogs)
+                .orElse(inspection.clients().createdChangelogs());
+        for (String topic : roles.changelogs()) {
+            inspection
+                    .settings(topic, Kind.CHANGELOG_NOT_COMPACTED, Kind.CHANGELOG_EXPIRES)
+                    .filter(settings -> settings.cleanup().deletes())
+                    .ifPresent(settings ->
+                            rules.deletingChangelog(topic, settings, Optional.ofNullable(requested.get(topic))));
+        }
+        for (String topic : roles.tableInputs()) {
+            inspection
+                    .settings(topic, Kind.TABLE_INPUT_EXPIRES)
+                    .ifPresent(settings -> rules.tableInput(topic, settings.cleanup()));
+        }
+        for (String topic : roles.repartitionTopics()) {
+            inspection
+                    .settings(topic, Kind.REPARTITION_COMPACTED, Kind.REPARTITION_EXPIRES)
+                    .ifPresent(settings -> rules.repartitionTopic(topic, settings.cleanup()));
+        }
+    }
+
+    /**
+     * Kafka Streams asks for {@code compact} for a key-value store, and for {@code compact,delete} with a retention for a
+     * window store. For a window store that retains duplicates, as those of joins do, it asks for {@code delete}.
+     */
+    private void deletingChangelog(String topic, LogSettings settings, Optional<CleanupPolicy> requested) {
+        CleanupPolicy actual = settings.cleanup();
+        boolean isJoin = JOIN_STORE.matcher(topic).find();
+        boolean hasRetentionOfWindows = requested
+                .map(CleanupPolicy::retention)
+                .orElse(actual.retention().filter(any -> settings.hasOwnRetention()))
+                .filter(time -> time.compareTo(ADDITIONAL_RETENTION) >= 0)
+                .isPresent();
+        boolean mayRetainDuplicates = isJoin
+                || (hasRetentionOfWindows && !GENERATED_STORE.matcher(topic).find());
+        // Such a store loses nothing without compaction, as long as the retention is what it has asked for.
+        boolean expiresAnyway = requested
+                .filter(policy -> policy.compacts() && policy.retention().isPresent())
+                .isPresent();
+        if (!actual.compacts() && !mayRetainDuplicates && !expiresAnyway) {
+            inspection.found(Risk.of(
+                            Kind.CHANGELOG_NOT_COMPACTED,
+                            "Changelog " + topic + " is not compacted",
+                            "The broker deletes its records " + RiskText.limits(actual)
+                                    + ", even the last one of a key. The store"
+                                    + " loses the keys that have not changed since." + NOT_NOTICED)
+                    .fixedBy(UNLIMITED, List.of(topic)));
+        } else if (requested.isPresent()
+                ? keepsLess(actual, requested.get())
+                : actual.retentionBytes().isPresent()) {
+            changelogExpires(topic, actual, requested);
+        } else if (requested.isEmpty() && !(hasRetentionOfWindows && (actual.compacts() || isJoin))) {
+            inspection.omit(
+                    UNKNOWN_STORE,
+                    List.of(topic),
+                    actual.compacts() || isJoin ? Kind.CHANGELOG_EXPIRES : Kind.CHANGELOG_NOT_COMPACTED);
+        }
+    }
+
+    private static boolean keepsLess(CleanupPolicy actual, CleanupPolicy requested) {
+        return actual.retentionBytes().orElse(Long.MAX_VALUE)
+                        < requested.retentionBytes().orElse(Long.MAX_VALUE)
+                || actual.retention()
+                        .filter(kept -> requested.retention().stream().allMatch(asked -> kept.compareTo(asked) < 0))
+                        .isPresent();
+    }
+
+    private void changelogExpires(String topic, CleanupPolicy actual, Optional<CleanupPolicy> requested) {
+        Optional<Duration> window = requested.flatMap(CleanupPolicy::retention);
+        String need = window.map(
+                        time -> "The store has asked for " + RiskText.duration(time) + ", and loses its older windows.")
+                .orElse(
+                        requested.isPresent()
+                                ? "The store needs the last record of each key for ever, and loses the keys that have not changed since."
+                                : "The store loses its oldest entries when it outgrows that size.");
+        String fix = window.flatMap(asked -> actual.retention().filter(kept -> kept.compareTo(asked) < 0))
+                .map(tooShort -> "retention.ms=" + window.orElseThrow().toMillis() + ",retention.bytes=-1")
+                .orElse(requested.isPresent() && window.isEmpty() ? UNLIMITED : "retention.bytes=-1");
+        inspection.found(Risk.of(
+                        Kind.CHANGELOG_EXPIRES,
+                        "Changelog " + topic + " keeps less than its store",
+                        "The broker deletes its records " + RiskText.limits(actual) + ". " + need + NOT_NOTICED)
+                .fixedBy(fix, List.of(topic)));
+    }
+
+    /** Compaction would take records from the other readers of a topic, so the command does not turn it on. */
+    private void tableInput(String topic, CleanupPolicy actual) {
+        if (actual.deletes()) {
+            inspection.found(Risk.of(
+                            Kind.TABLE_INPUT_EXPIRES,
+                            "The only copy of a table expires in " + topic,
+                            "The table has no changelog, and is restored from this topic. The broker deletes its records "
+                                    + RiskText.limits(actual)
+                                    + ", so the table loses the keys that have not changed since." + NOT_NOTICED
+                                    + " Keep all records, or set cleanup.policy=compact if no reader needs older values.")
+                    .fixedBy(UNLIMITED, List.of(topic)));
+        }
+    }
+
+    private void repartitionTopic(String topic, CleanupPolicy actual) {
+        if (actual.compacts()) {
+            inspection.found(Risk.of(
+                            Kind.REPARTITION_COMPACTED,
+                            "Repartition topic " + topic + " is compacted",
+                            "Whenever the application is behind, the broker may keep only the last of the unread records with the same"
+                                    + " key. The others are never processed, and no error shows it.")
+                    .fixedBy("cleanup.policy=delete," + UNLIMITED, List.of(topic)));
+        } else if (actual.deletes()) {
+            inspection.found(Risk.of(
+                            Kind.REPARTITION_EXPIRES,
+                            "Repartition topic " + topic + " has a limited retention",
+                            "The broker deletes its records " + RiskText.limits(actual)
+                                    + ", even if they are unread. Records keep their"
+                                    + " timestamps, so those of a replay can vanish as soon as they are written. Kafka Streams"
+                                    + " deletes processed records itself.")
+                    .fixedBy(UNLIMITED, List.of(topic)));
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Keeps the facts about a cluster's topics and brokers up to date, and reports the risks of applications. */
+public final class RiskChecks implements AutoCloseable {
+
+    private static final Fact.Why UNANSWERED =
+            Fact.Why.of(Cause.UNANSWERED, "The brokers have not answered Topoxy's queries.");
+
+    private final BrokerFacts facts;
+    private final Function<String, ClientSettings> clients;
+    private final TaskQueue asker;
+    private final List<RiskQuestions> questions = new ArrayList<>();
+
+    /**
+     * Creates checks that know no facts until they are updated.
+     *
+     * @param groups the share for groups, of which the facts fill a part
+     */
+    public RiskChecks(
+            String cluster,
+            Mode mode,
+            BrokerQueries queries,
+            Function<String, ClientSettings> clients,
+            HeapShare groups,
+            TaskRunner runner) {
+        this.clients = clients;
+        facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(HeapPart.RISKS), runner.clock());
+        asker = runner.newQueue("risks-" + cluster);
+    }
+
+    /** Asks the brokers once, and returns the report for each name. Nothing in it is pending. Blocks. */
+    public static Map<String, RiskReport> checkOnce(
+            BrokerQueries queries, List<Application> applications, ModelClock clock) {
+        BrokerFacts facts = new BrokerFacts(queries, true, HeapShare.unlimited(), clock);
+        // The topics of a group with the streams protocol are among the first answers.
+        for (int round = 0; round < 2; round++) {
+            facts.update(applications.stream()
+                    .map(each -> RiskQuestions.of(each, facts))
+                    .toList());
+        }
+        return applications.stream()
+                .collect(Collectors.toMap(
+                        Application::name, each -> settled(RiskRules.apply(each, ClientSettings.NONE, facts))));
+    }
+
+    private static RiskReport settled(RiskReport report) {
+        return new RiskReport(
+                report.risks(),
+                report.notChecked().stream()
+                        .map(each -> each.cause() == Cause.PENDING
+                                ? new NotChecked(
+                                        UNANSWERED.cause(),
+                                        each.kinds(),
+                                        each.topics(),
+                                        UNANSWERED.reason(),
+                                        each.right())
+                                : each)
+                        .toList());
+    }
+
+    /** Notes what an application needs for the next {@link #askBrokers}. Only one thread may call these two. */
+    public void note(Application application) {
+        RiskQuestions its = RiskQuestions.of(application, facts);
+        if (!its.subjects().isEmpty()) {
+            questions.add(its);
+        }
+    }
+
+    /** Asks for the facts that are missing or out of date, in the background, unless the last call still does. */
+    public void askBrokers() {
+        List<RiskQuestions> all = List.copyOf(questions);
+        questions.clear();
+        if (asker.isIdle() && !all.isEmpty()) {
+            asker.execute(() -> facts.update(all));
+        }
+    }
+
+    /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
+    public RiskReport report(Application application) {
+        return RiskRules.apply(application, clients.apply(application.name()), facts);
+    }
+
+    @Override
+    public void close() {
+        asker.close();
+    }
+}

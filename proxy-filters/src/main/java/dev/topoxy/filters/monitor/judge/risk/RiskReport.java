@@ -1,0 +1,43 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The risks of one application, and what could not be checked.
+ *
+ * @param risks worst first
+ */
+public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
+
+    public static final RiskReport NONE = new RiskReport(List.of(), List.of());
+
+    public RiskReport {
+        risks = risks.stream().sorted(Risk.WORST_FIRST).toList();
+        notChecked = notChecked.stream()
+                .sorted(Comparator.comparing(NotChecked::cause))
+                .toList();
+    }
+
+    /** Returns whether there is a risk of losing data. */
+    public boolean losesData() {
+        return risks.stream().anyMatch(risk -> risk.kind().losesData());
+    }
+
+    /** Returns whether Topoxy is about to ask the brokers for facts that are missing. */
+    public boolean isPending() {
+        return notChecked.stream().anyMatch(each -> each.cause() == Cause.PENDING);
+    }
+
+    /** Returns this report without some kinds of risks. */
+    public RiskReport without(Predicate<Kind> ignored) {
+        return new RiskReport(
+                risks.stream().filter(risk -> !ignored.test(risk.kind())).toList(),
+                notChecked.stream()
+                        .flatMap(each -> each.without(ignored).stream())
+                        .toList());
+    }
+}

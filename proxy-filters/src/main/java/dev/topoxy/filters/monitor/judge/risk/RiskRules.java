@@ -1,0 +1,40 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.filters.monitor.model.application.Application;
+import java.util.List;
+
+/** Finds the risks that an application has at one time. The rules have no state, and ask nobody. */
+final class RiskRules {
+
+    private static final Fact.Why NOT_PROXIED = Fact.Why.of(
+            Cause.NOT_PROXIED,
+            "The application does not connect through Topoxy, so its outputs, its global tables and the settings of its clients are unknown.");
+
+    private RiskRules() {}
+
+    static RiskReport apply(Application application, ClientSettings clients, RiskFacts facts) {
+        Inspection inspection = new Inspection(application, clients, facts);
+        ExpiryRules.unreadRecords(inspection);
+        ClientRules.isolation(inspection);
+        if (inspection.isStreams()) {
+            ExpiryRules.offsets(inspection);
+            CleanupRules.apply(inspection);
+            ReplicationRules.apply(inspection);
+            ClientRules.purges(inspection);
+            StorageRules.failover(inspection);
+            StorageRules.unusedTopics(inspection);
+        }
+        if (application.discovered().isPresent()) {
+            inspection.omit(
+                    NOT_PROXIED,
+                    List.of(),
+                    Kind.TABLE_INPUT_EXPIRES,
+                    Kind.WEAK_ACKS,
+                    Kind.READS_UNCOMMITTED,
+                    Kind.PURGE_FAILS);
+        }
+        return inspection.report();
+    }
+}

@@ -1,0 +1,153 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.filters.topology.InternalTopics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds risks in the amount of data that an application keeps in Kafka. */
+final class StorageRules {
+
+    /** Few instances restore faster, so an estimate with it is rather too low than too high. */
+    private static final double ASSUMED_BYTES_PER_SECOND = 50e6;
+
+    /** What follows the application id and a hyphen, if it cannot be the rest of a longer id. */
+    private static final Pattern UNAMBIGUOUS =
+            Pattern.compile("(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*|[^-]+-(?:changelog|repartition)");
+
+    private StorageRules() {}
+
+    static void failover(Inspection inspection) {
+        Application application = inspection.application();
+        List<Member> members = application.membership().members();
+        if (inspection.roles().changelogs().isEmpty()
+                || !application.hasLiveMembers()
+                || members.stream()
+                        .anyMatch(member -> member.tasks()
+                                .filter(tasks -> tasks.standby().isEmpty())
+                                .isEmpty())) {
+            return;
+        }
+        Map<String, Long> sizes = inspection
+                .need(inspection.facts().sizes(application.name()), Kind.SLOW_FAILOVER)
+                .orElse(Map.of());
+        int instances = Math.max(
+                application.instances().count(),
+                application.membership().processes().orElse(1));
+        double bytes = inspection.roles().changelogs().stream()
+                        .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
+                        .sum()
+                / instances;
+        Optional<Double> measured = inspection.clients().lastRestore().map(ClientSettings.Restore::bytesPerSecond);
+        double rate = measured.orElse(ASSUMED_BYTES_PER_SECOND);
+        Duration restore = Duration.ofSeconds((int) (bytes / rate));
+        if (Patience.FAILOVER.isOverAfter(restore)) {
+            inspection.found(Risk.of(
+                            Kind.SLOW_FAILOVER,
+                            "A failover would take about " + RiskText.duration(restore),
+                            "No instance has standby tasks. When one fails, its tasks produce no output until another has restored about "
+                                    + RiskText.bytes(bytes) + ". "
+                                    + (measured.isPresent()
+                                            ? "The last restore read "
+                                            : "Topoxy has seen no restore, and assumes ")
+                                    + RiskText.bytes(rate) + " per second. Run two instances or more with "
+                                    + (inspection.hasStreamsProtocol()
+                                            ? "the group setting streams.num.standby.replicas=1."
+                                            : "num.standby.replicas=1."))
+                    .in(List.copyOf(inspection.roles().changelogs())));
+        }
+    }
+
+    /** Returns whether one version runs, and its repartition topics are known. */
+    static boolean runsKnownVersion(Inspection inspection) {
+        Application application = inspection.application();
+        return application.hasLiveMembers()
+                && application.deployment().isEmpty()
+                && application.topology().subscriptions().isEmpty()
+                && (inspection.hasStreamsProtocol()
+                        ? inspection.requestedTopics().value().isPresent()
+                        : application
+                                .topology()
+                                .topology()
+                                .or(() -> application.discovered().flatMap(DiscoveredGroup::topology))
+                                .isPresent());
+    }
+
+    static void unusedTopics(Inspection inspection) {
+        if (!runsKnownVersion(inspection)) {
+            return;
+        }
+        String name = inspection.application().name();
+        List<String> unused =
+                inspection.need(inspection.facts().topicsWithPrefix(name), Kind.UNUSED_TOPICS).orElse(Set.of()).stream()
+                        .filter(topic -> isOwn(inspection.application(), topic) && isUnused(inspection, topic))
+                        .sorted()
+                        .toList();
+        if (unused.isEmpty()) {
+            return;
+        }
+        String size = inspection
+                .facts()
+                .sizes(name)
+                .value()
+                .map(sizes -> RiskText.bytes(unused.stream()
+                                .mapToDouble(topic -> sizes.getOrDefault(topic, 0L))
+                                .sum()) + " in each replica")
+                .orElse("disk space");
+        Risk risk = Risk.of(
+                        Kind.UNUSED_TOPICS,
+                        "The running version does not use " + RiskText.topics(unused),
+                        "Kafka Streams never deletes the internal topics of earlier versions. They take " + size
+                                + ". This goes by the name: others may use them." + RiskText.forEach(unused))
+                .in(unused);
+        inspection.found(risk.withCommand(ShellCommand.DESCRIBE_TOPIC, unused.get(0)));
+    }
+
+    /** {@code orders-eu-counts-changelog} may belong to {@code orders-eu}, even if no such group exists now. */
+    private static boolean isOwn(Application application, String topic) {
+        return UNAMBIGUOUS
+                        .matcher(topic.substring(application.name().length() + 1))
+                        .matches()
+                || application
+                        .topology()
+                        .replaced()
+                        .filter(earlier -> earlier.changelogs().contains(topic)
+                                || earlier.repartitionTopics().contains(topic))
+                        .isPresent();
+    }
+
+    private static boolean isUnused(Inspection inspection, String topic) {
+        Application application = inspection.application();
+        TopicRoles roles = inspection.roles();
+        // The application may also read or write a topic with such a name as an ordinary one.
+        Instant since = application.topology().replaced().isPresent()
+                ? application.topology().since()
+                : Instant.MIN;
+        boolean isSeen = application.topicUse().uses().stream()
+                        .anyMatch(use -> use.topic().equals(topic) && use.last().isAfter(since))
+                || application
+                        .topology()
+                        .topology()
+                        .filter(known -> Stream.of(known.inputs(), known.changelogs(), known.repartitionTopics())
+                                .anyMatch(names -> names.contains(topic)))
+                        .isPresent()
+                || application
+                        .discovered()
+                        .filter(group -> group.topics().contains(topic))
+                        .isPresent();
+        return !isSeen
+                && !roles.written().contains(topic)
+                && (roles.complete() || !InternalTopics.isChangelog(application.name(), topic));
+    }
+}

@@ -1,0 +1,263 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
+import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
+import dev.topoxy.filters.monitor.observe.offset.OffsetQuestions;
+import dev.topoxy.filters.monitor.observe.offset.OffsetTracker;
+import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.filters.monitor.observe.offset.Uptime;
+import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Shared;
+import dev.topoxy.filters.support.ModelClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** The offsets of a cluster's groups, as all proxies together see them. One thread updates them, while others read. */
+public final class ClusterOffsets {
+    /** As long as the last summary of a proxy is kept. */
+    private static final Duration RETENTION = Duration.ofHours(1);
+
+    private static final int SHARE_BYTES_PER_PARTITION = 1_300;
+
+    private final OffsetFeature feature;
+    private final OffsetTracker tracker;
+    private final Fleet fleet;
+    private final TrafficSource traffic;
+    private final Mode mode;
+    private final Shared<GroupFacts> shared;
+    private final Shared<GroupOffsets> sharedByOlder;
+    private final BoundedMap<String, GroupProgress> progress;
+    private final Ledgers ledgers;
+
+    private final GroupRecall recall;
+    private final int maxPartitions;
+    private Map<String, OffsetQuestions> questions = new HashMap<>();
+
+    /**
+     * Shares what this proxy sees with a fleet.
+     *
+     * @param groups the share for groups, in whose parts it keeps how the offsets have changed
+     */
+    public ClusterOffsets(
+            OffsetFeature feature, Fleet fleet, TrafficSource traffic, Mode mode, HeapShare groups, ModelClock clock) {
+        this.feature = feature;
+        this.tracker = feature.tracker();
+        this.fleet = fleet;
+        this.traffic = traffic;
+        this.mode = mode;
+        HeapShare share = groups.part(HeapPart.PROGRESS);
+        this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
+        this.ledgers = new Ledgers(groups.part(HeapPart.LEDGERS), clock);
+
+        this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
+        this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));
+        sharedByOlder = fleet.shareWithOlder(
+                "offsets",
+                GroupOffsets.class,
+                shared,
+                group -> Optional.of(here(group))
+                        .filter(offsets -> !offsets.partitions().isEmpty()));
+    }
+
+    public Ledgers ledgers() {
+        return ledgers;
+    }
+
+    /** Notes that nobody would get to see the stopped groups that only the brokers know, so that they are not asked for them. */
+    public void doNotListGroups() {
+        recall.doNotListGroups();
+    }
+
+    /** Keeps across a restart which groups have offsets, and since when their records wait. */
+    public void keepIn(Checkpoints checkpoints) {
+        checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
+    }
+
+    /** A discovered group has no facts from proxies, and is discovered again. */
+    private Optional<SavedProgress> toSave(String group) {
+        if (isDeleted(group)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(progress.get(group))
+                .filter(any -> !sources(group).merged().partitions().isEmpty())
+                .flatMap(known -> known.toSave(tracker.now()))
+                .or(() -> recall.unused(group));
+    }
+
+    /** Returns the groups of which this proxy itself has seen offsets. */
+    public List<String> groupIds() {
+        return tracker.groupIds();
+    }
+
+    /**
+     * Returns the present offsets of an application. Changes nothing.
+     *
+     * @param known all else that is known about it
+     * @param polled its facts if it was discovered, so that no proxy has any
+     */
+    public GroupOffsets find(Application known, Optional<GroupFacts> polled) {
+        return judge(known, polled.orElseGet(() -> sources(known.name()).merged()));
+    }
+
+    /** Returns what all proxies have seen of the partitions of a group. */
+    public List<PartitionFacts> facts(String group) {
+        return sources(group).merged().partitions();
+    }
+
+    /** Returns the offsets of a discovered application that is looked at only once, so that it has no rates. */
+    public static GroupOffsets withoutHistory(Application known, GroupFacts polled) {
+        Uptime now = new Uptime(0, known.time());
+        return new GroupProgress(now.millis())
+                .update(new GroupSituation(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE)
+                .offsets();
+    }
+
+    private GroupOffsets judge(Application known, GroupFacts facts) {
+        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupProgress last = progress.get(known.name());
+        GroupProgress copy = last == null ? new GroupProgress(group.now().millis()) : last.copy();
+        recall.completeCopy(known.name(), copy);
+        return copy.update(group, mode, maxPartitions).offsets();
+    }
+
+    /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
+    public GroupOffsets here(String name) {
+        if (!fleet.follows(name)) {
+            return GroupOffsets.NONE;
+        }
+        Application known = Application.builder(name, tracker.now().wall())
+                .observed(fleet.observed(name))
+                .membership(fleet.membership(name))
+                .topicUse(traffic.topicUse(name))
+                .build();
+        OffsetSources sources = sources(name);
+        boolean isAlone = !fleet.isShared() && !sources.hasOthers();
+        boolean hearsOthers = !isAlone && known.observed().whyIncomplete().isEmpty();
+        // A proxy that this one does not hear may export any partition that was not last read here.
+        Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
+                && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
+        return judge(known, sources.merged())
+                .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
+    }
+
+    /** Returns whether it is certain that no other running proxy exports partitions of a group. */
+    public boolean isUnknownToOthers(String group) {
+        return !fleet.awaitsFirstSummaries()
+                && fleet.whyGroupsAreMissing().isEmpty()
+                && shared.snapshots(group).stream().allMatch(Shared.Snapshot::old)
+                && sharedByOlder.snapshots(group).stream().allMatch(Shared.Snapshot::old);
+    }
+
+    private OffsetSources sources(String group) {
+        Instant deletedAt = tracker.deletedAt(group).orElse(Instant.MIN);
+        List<GroupFacts> others = new ArrayList<>();
+        List<GroupFacts> gone = new ArrayList<>();
+        shared.snapshots(group)
+                .forEach(each -> (each.old() ? gone : others).add(each.value().seenAfter(deletedAt)));
+        sharedByOlder
+                .snapshots(group)
+                .forEach(each -> (each.old() ? gone : others)
+                        .add(ReleasedOffsets.factsOf(each.value()).seenAfter(deletedAt)));
+        return new OffsetSources(tracker.find(group).orElseGet(tracker::nothingSeen), others, gone);
+    }
+
+    /** Returns whether a group was found in the brokers' list, and has not been seen to use a proxy. */
+    public boolean isOnlyListed(String group) {
+        return tracker.isOnlyListed(group);
+    }
+
+    /** Returns whether a group has been deleted or has expired, and has not been used since. */
+    public boolean isDeleted(String group) {
+        return tracker.deletedAt(group).isPresent()
+                && sources(group).merged().partitions().stream()
+                        .noneMatch(each -> each.committed() >= 0 || each.fetch().isPresent());
+    }
+
+    /** Like {@link #find}, but also remembers the result, and notes what the brokers must be asked. */
+    public GroupOffsets update(Application known, Optional<GroupFacts> polled) {
+        if (polled.isPresent()) {
+            return advance(known, polled.get()).offsets();
+        }
+        String name = known.name();
+        OffsetSources sources = sources(name);
+        GroupProgress.Result result = advance(known, sources.merged());
+        if (result.isDeleted()) {
+            tracker.deleted(name);
+        } else if (fleet.follows(name)) {
+            questions.put(name, result.questions().apply(sources));
+            recall.askForAges(name, result);
+            forgetUnneeded(name, result.offsets(), sources);
+        }
+        return result.offsets();
+    }
+
+    private GroupProgress.Result advance(Application known, GroupFacts facts) {
+        GroupSituation group = new GroupSituation(known, facts, tracker.now());
+        GroupProgress last = progress.use(known.name());
+        GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
+        int before = next.size();
+        if (!facts.partitions().isEmpty()) {
+            recall.complete(known.name(), next);
+        }
+        GroupProgress.Result result = next.update(group, mode, maxPartitions);
+        if (next.size() == 0 && !group.hasMembers()) {
+            progress.remove(known.name());
+        } else if (last == null || next.size() != before) {
+            progress.put(known.name(), next);
+        }
+        ledgers.update(group, result.offsets());
+        return result;
+    }
+
+    /** Drops this proxy's facts about partitions that the group no longer reads, or that another proxy has taken over. */
+    private void forgetUnneeded(String group, GroupOffsets offsets, OffsetSources sources) {
+        Set<TopicPartition> read =
+                offsets.partitions().stream().map(PartitionOffsets::name).collect(Collectors.toSet());
+        // They must outlast the older facts of other proxies, which would bring such a partition back.
+        Instant unusedSince = tracker.now().wall().minus(sources.hasOthers() ? RETENTION : Patience.OFFSETS.duration());
+        tracker.forget(
+                group,
+                sources.own().stream()
+                        .filter(each -> read.contains(each.name())
+                                ? sources.isSuperseded(each)
+                                : each.lastSeen().isBefore(unusedSince))
+                        .map(PartitionFacts::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    /**
+     * Follows the groups that had stopped before this proxy started.
+     *
+     * @param observed returns the groups that this proxy or another one already follows
+     * @param troubled the groups that had problems before the start
+     */
+    public void recall(
+            GroupCatalog groups, Checkpoints checkpoints, Supplier<Set<String>> observed, Set<String> troubled) {
+        recall.lookForStoppedGroups(groups, checkpoints, observed, troubled);
+    }
+
+    /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */
+    public void askBrokers() {
+        tracker.takeToolDeletions(ledgers::deletedByTool);
+        Map<String, OffsetQuestions> open = questions;
+        questions = new HashMap<>();
+        feature.tick(group -> !fleet.membership(group).members().isEmpty(), open);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
+import dev.topoxy.filters.monitor.observe.offset.OffsetQuestions;
+import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Finds what the brokers must be asked about a group. That is nothing while its members fetch and commit. */
+final class MissingOffsets {
+    /** A little less than the time between two rounds of queries, so that each renews the answers of the previous one. */
+    private static final long FRESH_MS = Application.INTERVAL.minusSeconds(1).toMillis();
+
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+    private final OffsetSources sources;
+
+    MissingOffsets(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
+        this.group = group;
+        this.rhythm = rhythm;
+        this.sources = sources;
+    }
+
+    /**
+     * Returns the questions of this proxy.
+     *
+     * @param followedFor the time since it first judged the group
+     */
+    OffsetQuestions questions(List<PartitionFigures> all, Duration followedFor) {
+        // A starting group gets time for its first fetches. Asking earlier would cost each sidecar an admin client.
+        boolean isStarting = group.hasMembers() && !Patience.OFFSETS.isOverAfter(followedFor);
+        List<PartitionFigures> own = all.stream()
+                .filter(each -> sources.asksFor(each.partition().name()) && !(isStarting && !each.isKnown()))
+                .toList();
+        Map<TopicPartition, Long> transactions = new HashMap<>();
+        own.forEach(each -> unnamedTransaction(each)
+                .ifPresent(offset -> transactions.put(each.partition().name(), offset)));
+        return new OffsetQuestions(
+                all.isEmpty() && !isStarting && hasUnknownPartitions(),
+                names(own, this::needsCommit),
+                names(own, each -> isStale(each, each.endKnownAt())),
+                names(own, each -> !each.partition().isFetched(group) && (each.records() > 0 || !each.isKnown())),
+                transactions,
+                !own.isEmpty() && needsMembers(),
+                group.facts().readsCommitted(),
+                group.isShareGroup());
+    }
+
+    private static Set<TopicPartition> names(List<PartitionFigures> partitions, Predicate<PartitionFigures> condition) {
+        return partitions.stream()
+                .filter(condition)
+                .map(each -> each.partition().name())
+                .collect(Collectors.toSet());
+    }
+
+    /** A plain consumer that has left without a trace was a tool or a job. */
+    private boolean hasUnknownPartitions() {
+        Membership membership = group.application().membership();
+        return group.hasMembers()
+                ? membership.members().stream().anyMatch(MissingOffsets::mayRead)
+                : membership.kind().equals(Optional.of(GroupKind.STREAMS));
+    }
+
+    /** Returns false for a member that is known to have nothing to read. */
+    private static boolean mayRead(Member member) {
+        return !member.active().isEmpty()
+                || member.partitions()
+                        .map(owned -> !owned.byTopic().isEmpty())
+                        .orElse(member.tasks().isEmpty());
+    }
+
+    /** The brokers also confirm an offset that stands, before anything is concluded from it. */
+    private boolean needsCommit(PartitionFigures figures) {
+        return figures.partition().facts().commit().isEmpty()
+                || isStale(figures, figures.commitKnownAt())
+                || figures.stalled().compareTo(rhythm.interval().plus(Application.INTERVAL)) > 0;
+    }
+
+    /** What another proxy sees is only as new as its last summary. */
+    private boolean isStale(PartitionFigures figures, long knownAt) {
+        return (sources.isClosestTo(figures.partition().name()) ? group.now().millis() : group.observedUntil())
+                        - knownAt
+                >= FRESH_MS;
+    }
+
+    /** Returns the first offset of a transaction that is about to hold back its partition, unless its id was looked for. */
+    private static Optional<Long> unnamedTransaction(PartitionFigures figures) {
+        PartitionFacts facts = figures.partition().facts();
+        return facts.log()
+                .map(PartitionFacts.Log::readableEnd)
+                .filter(any -> figures.transactionAge()
+                                .plus(Patience.OFFSETS.duration())
+                                .compareTo(figures.transactionPatience())
+                        >= 0)
+                .filter(offset -> facts.transaction()
+                        .filter(known -> known.offset() == offset)
+                        .isEmpty());
+    }
+
+    /** The members may use a proxy that shares nothing, or none. */
+    private boolean needsMembers() {
+        Instant askedAt = group.facts().members().map(GroupFacts.Members::at).orElse(Instant.EPOCH);
+        return group.hasHadMembers()
+                && !group.hasMembers()
+                && Patience.OVERDUE.hasPassed(askedAt, group.now().wall());
+    }
+}

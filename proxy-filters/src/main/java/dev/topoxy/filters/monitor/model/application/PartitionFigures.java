@@ -1,0 +1,453 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.monitor.model.application.PartitionProgress.Condition;
+import dev.topoxy.filters.monitor.model.application.PartitionProgress.Move;
+import dev.topoxy.filters.monitor.observe.offset.OffsetCurve;
+import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
+import dev.topoxy.filters.monitor.observe.offset.Uptime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Predicate;
+
+/** Measures one partition at one time: what waits, for how long, and how fast the group and the log move. */
+final class PartitionFigures {
+    private static final long SHORTEST_TREND_MS = 20_000;
+
+    /** A backlog varies by chance with the square root of the records that pass. Bursts multiply that. */
+    private static final int BEYOND_CHANCE = 8;
+
+    private final ReadPartition partition;
+    private final PartitionFacts facts;
+    private final Position position;
+    private final PartitionProgress progress;
+    private final GroupSituation group;
+    private final CommitRhythm rhythm;
+
+    PartitionFigures(
+            ReadPartition partition,
+            Position position,
+            PartitionProgress progress,
+            GroupSituation group,
+            CommitRhythm rhythm) {
+        this.partition = partition;
+        this.facts = partition.facts();
+        this.position = position;
+        this.progress = progress;
+        this.group = group;
+        this.rhythm = rhythm;
+    }
+
+    /** Records which conditions hold after a move. All other methods rely on that. */
+    void noteConditions(Move move) {
+        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        long offeredAt = steady(facts.offeredAt());
+        progress.note(Condition.COMMIT_UNDECIDED, offeredAt > confirmedAt, offeredAt);
+        progress.notBefore(Condition.COMMIT_UNDECIDED, confirmedAt);
+
+        boolean isWaiting = recordsBefore(readableEnd()) > 0 && !mayBeMarkers();
+        facts.log().ifPresent(log -> progress.sample(log, isWaiting, move, group));
+        progress.note(Condition.WAITING, isWaiting, endKnownAt());
+        if (move == Move.ADVANCED || move == Move.JUMPED) {
+            progress.notBefore(
+                    Condition.WAITING,
+                    Math.max(
+                            progress.movedAt(),
+                            endKnownAt() - Patience.OFFSETS.duration().toMillis()));
+        }
+
+        long now = group.observedUntil();
+        long start = facts.log().map(log -> log.start().orElse(0)).orElse(0L);
+        progress.note(
+                Condition.BEFORE_FIRST_COMMIT,
+                !group.commits() && readableEnd() > Math.max(start, position.seek()),
+                now);
+        progress.note(Condition.FETCHED, partition.isFetched(group), now);
+        facts.fetch().ifPresent(fetch -> progress.sampleFetch(group.now().toMillis(fetch.at()), fetch.offset()));
+        boolean isRead = ((hasLiveMember() && hasBegunToRead()) || isReadWithoutMember()) && !isRestoring();
+        progress.note(Condition.READING, isRead && !memberIs(MemberState.JOINING) && !isIdle(), now);
+        progress.note(
+                Condition.OVERDUE,
+                isRead && group.isCurrent(commitKnownAt()) && behind(Duration.ZERO) > Position.LIKELY_MARKERS,
+                now);
+    }
+
+    private long steady(Optional<Instant> time) {
+        return time.map(group.now()::toMillis).orElse(Uptime.NEVER);
+    }
+
+    ReadPartition partition() {
+        return partition;
+    }
+
+    PartitionProgress progress() {
+        return progress;
+    }
+
+    boolean memberIs(MemberState state) {
+        return partition.member().map(group.application()::stateOf).equals(Optional.of(state));
+    }
+
+    boolean hasLiveMember() {
+        return memberIs(MemberState.RUNNING) || memberIs(MemberState.JOINING);
+    }
+
+    /** Returns whether a consumer that assigns its partitions itself, as that of Flink does, fetches this one. */
+    boolean isReadWithoutMember() {
+        return !group.hasHadMembers() && partition.isFetched(group);
+    }
+
+    /** Returns whether the group may commit so rarely that its fetches show its progress better. */
+    private boolean fetchesShowProgress() {
+        return group.commits()
+                && (rhythm.isRare() || !rhythm.isKnown())
+                && partition.isFetched(group)
+                && stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    /** Returns whether the group has fetched new records lately, and may not be due to commit them. */
+    boolean advancesByFetches() {
+        return fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0;
+    }
+
+    /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
+    boolean hasStoppedFetching() {
+        return rhythm.isRare() && !partition.isFetched(group) && unfetched(Duration.ZERO) > 0;
+    }
+
+    /** Returns false if a consumer was seen to get the partition, and has neither fetched nor committed it since. */
+    boolean hasBegunToRead() {
+        long usedAt = Math.max(steady(facts.fetch().map(PartitionFacts.Fetch::at)), progress.advancedAt());
+        return facts.lookup()
+                .filter(lookup -> !lookup.sender().isEmpty() && group.now().toMillis(lookup.at()) > usedAt)
+                .isEmpty();
+    }
+
+    boolean isRestoring() {
+        Optional<String> member = partition.member().map(Member::id);
+        // The last fetch of an earlier run may be seen with the first one of the restore, as after a pause.
+        Predicate<Instant> isReadSince = start -> hasBegunToRead()
+                && facts.fetch()
+                        .filter(fetch -> fetch.at().isAfter(start.plus(PartitionFacts.SAME_TIME)))
+                        .isPresent();
+        return group.isHeldUpByRestore(member)
+                || group.restoreOf(facts, member).filter(isReadSince.negate()).isPresent();
+    }
+
+    /** Some consumers leave their last records uncommitted until more arrive. */
+    private boolean isIdle() {
+        return partition.isFetched(group)
+                && hasFetchedAll()
+                && progress.ends()
+                                .perSecond(
+                                        Patience.OFFSETS.duration().toMillis(),
+                                        progress.ends().lastTime())
+                                .orElse(0)
+                        == 0;
+    }
+
+    /** Returns whether the group has fetched all that it can read. */
+    boolean hasFetchedAll() {
+        return Math.max(
+                        progress.offset(),
+                        facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L))
+                >= readableEnd();
+    }
+
+    private long readableEnd() {
+        return facts.log().map(PartitionFacts.Log::readableEnd).orElse(-1L);
+    }
+
+    private long recordsBefore(long end) {
+        return progress.offset() < 0 ? 0 : position.records(progress.offset(), end);
+    }
+
+    /** Returns the records that wait, as far as the end is known. There may be more. */
+    long records() {
+        return recordsBefore(facts.log().map(PartitionFacts.Log::end).orElse(-1L));
+    }
+
+    long endKnownAt() {
+        return steady(facts.log().map(PartitionFacts.Log::knownAt));
+    }
+
+    /** Returns the last time at which no commit can have been missed. Those of a live member pass a proxy. */
+    long commitKnownAt() {
+        if (progress.holds(Condition.COMMIT_UNDECIDED)) {
+            return progress.since(Condition.COMMIT_UNDECIDED);
+        }
+        if (facts.commit().isEmpty() && !group.commits() && position.emptyFrom() >= 0) {
+            // Its fetches would only show its progress if it never committed.
+            return Uptime.NEVER;
+        }
+        long confirmedAt = steady(facts.commit().map(PartitionFacts.Commit::confirmedAt));
+        return areCommitsSeen()
+                ? group.now().millis()
+                : Math.max(confirmedAt, steady(facts.fetch().map(PartitionFacts.Fetch::at)));
+    }
+
+    /** Returns whether a live member has the partition, and its commits are seen. An older proxy may not share them. */
+    private boolean areCommitsSeen() {
+        return hasLiveMember()
+                && !group.isShareGroup()
+                && !partition.isGuessed()
+                && facts.lastClient().or(facts::committer).isPresent();
+    }
+
+    boolean isKnown() {
+        return progress.offset() >= 0 && facts.log().isPresent();
+    }
+
+    boolean isCurrent() {
+        return isKnown() && group.isCurrent(commitKnownAt()) && group.isCurrent(endKnownAt());
+    }
+
+    /** Returns for how long records have waited without any progress of the group. */
+    Duration stalled() {
+        long since = progress.since(Condition.WAITING);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, group.observedUntil() - since));
+    }
+
+    /** Returns for how long one running member could have processed the waiting records, and has not. */
+    Duration unprocessedFor() {
+        return group.observedSince(progress.since(Condition.WAITING, Condition.READING));
+    }
+
+    /** Returns for how long the transaction at the last stable offset has been open. */
+    Duration transactionAge() {
+        long since = progress.since(Condition.TRANSACTION_OPEN);
+        return Duration.ofMillis(since == Uptime.NEVER ? 0 : Math.max(0, endKnownAt() - since));
+    }
+
+    /** Returns the age from which an open transaction holds back the partition. */
+    Duration transactionPatience() {
+        return Patience.TRANSACTION.orLonger(progress.usualTransaction().multipliedBy(2));
+    }
+
+    /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
+    private long overdue(Duration delay) {
+        return arrivedBefore(Math.max(progress.advancedAt(), commitDue()), delay, progress.offset());
+    }
+
+    private long commitDue() {
+        return group.observedUntil()
+                - rhythm.interval().plus(Application.INTERVAL).toMillis();
+    }
+
+    /** Returns the overdue records that show a slow reader, and not merely a rare commit. */
+    private long behind(Duration delay) {
+        if (!fetchesShowProgress()) {
+            return overdue(delay);
+        }
+        long atLastCommit = progress.advancedAt() == Uptime.NEVER
+                ? 0
+                : arrivedBefore(progress.advancedAt(), delay, progress.offset());
+        return Math.max(atLastCommit, unfetched(delay));
+    }
+
+    private long unfetched(Duration delay) {
+        long fetchedTo = facts.fetch().map(PartitionFacts.Fetch::offset).orElse(-1L);
+        return arrivedBefore(group.observedUntil(), delay, Math.max(progress.offset(), fetchedTo));
+    }
+
+    /** Returns the records from an offset on that were overdue at a time, if they may wait for a delay. */
+    private long arrivedBefore(long time, Duration delay, long from) {
+        long arrivedBy = time - Patience.OVERDUE.duration().plus(delay).toMillis();
+        return progress.offset() < 0
+                ? 0
+                : position.records(
+                        from, Math.min(readableEnd(), (long) progress.ends().at(arrivedBy)));
+    }
+
+    long ageMillis() {
+        long now = group.now().millis();
+        return records() == 0 ? 0 : now - progress.ends().timeAbove(progress.offset(), now);
+    }
+
+    /** Returns whether the oldest waiting record was there before the partition was first seen. */
+    private boolean isAgeUnknown() {
+        return recordsBefore(progress.firstEnd()) > 0;
+    }
+
+    /** Returns whether all records are processed that had arrived by a time. */
+    boolean isProcessedUntil(long time) {
+        return arrivedBefore(time, Duration.ZERO, progress.offset()) <= Position.LIKELY_MARKERS;
+    }
+
+    /**
+     * Compares the wait of the records with the delay that is normal for their topic.
+     *
+     * @param normal empty if none was declared, and none has been learned yet
+     */
+    Timeliness timeliness(Optional<Duration> normal) {
+        if (normal.isEmpty()) {
+            return mayBeConstantDelay() ? Timeliness.UNKNOWN : Timeliness.LATE;
+        } else if (Duration.ofMillis(ageMillis()).compareTo(normal.get()) < 0) {
+            return isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
+        }
+        return !normal.get().isZero() && behind(normal.get()) == 0 ? Timeliness.ON_TIME : Timeliness.LATE;
+    }
+
+    /** Returns whether the backlog has kept its size since it was first seen, and is not too old for that. */
+    private boolean mayBeConstantDelay() {
+        // The end at the last commit takes the sawtooth out of the growth.
+        long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
+                ? readableEnd()
+                : (long) progress.ends().at(progress.advancedAt());
+        long arrived = Math.max(0, end - progress.firstEnd());
+        long processed = Math.max(0, progress.offset() - progress.firstOffset());
+        double perSecond = Math.max(
+                growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0),
+                progressPerSecond().orElse(0));
+        return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
+                && (perSecond == 0
+                        || records()
+                                < perSecond * Patience.USUAL_DELAY.duration().toSeconds());
+    }
+
+    /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
+    boolean mayHaveWaitedLong() {
+        return (position.isCommit() || progress.holds(Condition.TRANSACTION_OPEN))
+                && progress.advancedAt() == Uptime.NEVER
+                && recordsBefore(progress.firstEnd()) > Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether few offsets wait, nobody has fetched them, and markers may follow what was fetched. */
+    private boolean mayBeMarkers() {
+        return records() <= Position.LIKELY_MARKERS
+                && facts.fetch()
+                        .map(fetch -> fetch.expectsMarker() && fetch.recordsTo() <= progress.offset())
+                        .orElse(true);
+    }
+
+    /**
+     * Returns whether a record is certain to wait. Offsets that nobody has fetched and that do not grow may be aborted. The
+     * brokers move a share group past those.
+     */
+    boolean hasRecordsForCertain() {
+        return group.isShareGroup()
+                || facts.fetch().isPresent()
+                || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
+    }
+
+    Optional<Backlog> backlog() {
+        return minimumBacklog().filter(any -> isCurrent());
+    }
+
+    /** Returns the backlog up to the last known end. A member that crashes before it fetches does not renew that end. */
+    Optional<Backlog> minimumBacklog() {
+        boolean mayBeMarkers = mayBeMarkers();
+        return isKnown() && group.isCurrent(commitKnownAt())
+                ? Optional.of(new Backlog(
+                        progress.offset(),
+                        records(),
+                        mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO)),
+                        Duration.ofMillis(ageMillis()),
+                        stalled(),
+                        mayBeMarkers))
+                : Optional.empty();
+    }
+
+    /** Returns how far Kafka Streams is behind by the timestamps of its records. */
+    Optional<Duration> eventDelay() {
+        return facts.commit()
+                .filter(commit -> commit.streamTime() >= 0 && isCurrent())
+                .map(commit -> records() == 0
+                        ? Duration.ZERO
+                        : stalled().plusMillis(Math.max(0, commit.since().toEpochMilli() - commit.streamTime())));
+    }
+
+    /** Returns whether the group has advanced more than once without a proxy. */
+    boolean advancesElsewhere() {
+        return progress.isReadElsewhere() && progress.advancedAt() > progress.readAt();
+    }
+
+    OptionalDouble consumedPerSecond() {
+        if (!group.isCurrent(commitKnownAt())) {
+            return OptionalDouble.empty();
+        } else if (fetchesShowProgress() && rhythm.isRare()) {
+            return fetchedPerSecond();
+        } else if (isBetweenRareCommits()) {
+            return OptionalDouble.empty();
+        }
+        boolean hasStopped =
+                !hasLiveMember() && !advancesElsewhere() && isLate(Math.max(progress.readAt(), progress.advancedAt()));
+        return hasStopped ? OptionalDouble.of(0) : progressPerSecond();
+    }
+
+    /** A consumer that fetches, and rarely commits, does not reveal its rate. */
+    private boolean isBetweenRareCommits() {
+        return stalled().compareTo(rhythm.isKnown() ? rhythm.late() : Duration.ZERO) > 0
+                && isLate(progress.advancedAt())
+                && partition.isFetched(group)
+                && progress.holds(Condition.READING)
+                && unprocessedFor().compareTo(rhythm.blockedAfter(true)) < 0;
+    }
+
+    private boolean isLate(long time) {
+        return group.observedUntil() - time > rhythm.late().toMillis();
+    }
+
+    /** The window ends at the last commit, unless the next one is late. */
+    private OptionalDouble progressPerSecond() {
+        OffsetCurve positions = progress.positions();
+        return stalled().compareTo(rhythm.blockedAfter(false)) >= 0
+                ? OptionalDouble.of(0)
+                : inRecords(positions.perSecond(
+                        rhythm.window(),
+                        Math.max(
+                                positions.lastTime(),
+                                group.observedUntil() - rhythm.late().toMillis())));
+    }
+
+    private OptionalDouble fetchedPerSecond() {
+        return inRecords(progress.fetches()
+                .perSecond(PartitionProgress.WINDOW_MS, progress.fetches().lastTime()));
+    }
+
+    /** Returns the rate of a reader that is behind. If it fetches all at once, only its last commits show that. */
+    private OptionalDouble workedOffPerSecond() {
+        if (!fetchesShowProgress()) {
+            return progressPerSecond();
+        }
+        return unfetched(Duration.ZERO) > 0
+                ? fetchedPerSecond()
+                : inRecords(progress.positions()
+                        .perSecond(rhythm.window(), progress.positions().lastTime()));
+    }
+
+    OptionalDouble arrivingPerSecond() {
+        return group.isCurrent(endKnownAt()) ? growthPerSecond(rhythm.window()) : OptionalDouble.empty();
+    }
+
+    private OptionalDouble growthPerSecond(long window) {
+        return inRecords(progress.ends().perSecond(window, progress.ends().lastTime()));
+    }
+
+    /** Short transactions can spend every other offset on a marker. */
+    private OptionalDouble inRecords(OptionalDouble offsets) {
+        double share = facts.fetch().map(PartitionFacts.Fetch::recordShare).orElse(1.0);
+        return offsets.stream().map(each -> each * share).findFirst();
+    }
+
+    /**
+     * Returns the recent rates while records are overdue. The older they are, the longer the input is averaged. That
+     * bridges the lulls between bursts, and leaves out the one burst that the group is working off.
+     */
+    Optional<Trend> trend() {
+        long window = Math.min(Patience.TREND.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3));
+        OptionalDouble arriving = growthPerSecond(window);
+        OptionalDouble consumed = workedOffPerSecond();
+        return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
+                ? Optional.of(new Trend(
+                        group.observedSince(progress.since(Condition.OVERDUE)),
+                        arriving.getAsDouble(),
+                        consumed.getAsDouble()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,306 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.filters.monitor.observe.offset.PartitionFacts.Log;
+import dev.topoxy.filters.monitor.observe.offset.PartitionFacts.Loss;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * The state of a group in one partition, with its evidence. Older proxies read these records, so their names must stay.
+ *
+ * @param whyUnknown why the state or the backlog is unknown
+ * @param member id of the member that has the partition, if that member uses a proxy
+ * @param readAt last time at which the group read this partition through a proxy, or a member had it
+ * @param readElsewhere whether its offset has been committed without a proxy since then
+ * @param commit empty if the group has never committed this partition, or if that is not known yet
+ * @param log the last known bounds of the partition, which may be old
+ * @param backlog empty unless the position of the group and the end of the partition are both current
+ * @param minimumBacklog the backlog up to the last known end; empty unless the position of the group is current
+ * @param unknownSince last time at which the backlog was known, if it no longer is
+ * @param consumedPerSecond average progress of the group
+ * @param arrivingPerSecond average growth of the partition
+ * @param eventDelay how far Kafka Streams is behind by the timestamps of its records; zero if none wait
+ * @param trend present while records are overdue, although the member commits
+ * @param timeliness whether the records wait for longer than is normal for their topic
+ * @param blockage present if the partition is blocked
+ * @param openTransaction present if it is held
+ * @param loss only for older proxies; see {@link Ledger}
+ */
+public record PartitionOffsets(
+        String topic,
+        int partition,
+        PartitionState state,
+        Optional<String> whyUnknown,
+        Optional<String> member,
+        Instant readAt,
+        boolean readElsewhere,
+        Optional<Commit> commit,
+        Optional<Log> log,
+        Optional<Backlog> backlog,
+        Optional<Backlog> minimumBacklog,
+        Optional<Instant> unknownSince,
+        OptionalDouble consumedPerSecond,
+        OptionalDouble arrivingPerSecond,
+        Optional<Duration> eventDelay,
+        Optional<Trend> trend,
+        Timeliness timeliness,
+        Optional<Blockage> blockage,
+        Optional<OpenTransaction> openTransaction,
+        Optional<Loss> loss) {
+
+    public PartitionOffsets {
+        if (!Topic.isValid(topic) || partition < 0) {
+            throw new IllegalArgumentException("Invalid partition");
+        }
+    }
+
+    /**
+     * A committed offset.
+     *
+     * @param since time when it last changed, or when the proxy first saw it
+     * @param advanced whether the proxy saw the group reach this offset from a lower one
+     */
+    public record Commit(long offset, Instant since, boolean advanced) {}
+
+    /**
+     * The records that wait.
+     *
+     * @param offset offset of the first one
+     * @param records their number, without markers and aborted records at the end of the partition
+     * @param overdue those that the group should have committed by now; unlike their number, it is no sawtooth
+     * @param age time for which the first one has waited at least
+     * @param stalled time for which records have waited without any progress of the group
+     * @param mayBeMarkers whether they are so few that they may be the markers of transactions, and nobody has fetched them
+     */
+    public record Backlog(
+            long offset, long records, long overdue, Duration age, Duration stalled, boolean mayBeMarkers) {
+
+        /** Returns whether at least one record is certain to wait. */
+        public boolean holdsRecords() {
+            return records > 0 && !mayBeMarkers;
+        }
+    }
+
+    /**
+     * The recent rates in a partition whose records are overdue.
+     *
+     * @param behind time for which records have been overdue
+     */
+    public record Trend(Duration behind, double arrivingPerSecond, double consumedPerSecond) {
+        /** Factor by which one rate must exceed the other, so that it is no noise. */
+        private static final double FASTER = 1.05;
+
+        /** Returns the trend of several partitions together, if any has one. */
+        public static Optional<Trend> sum(List<PartitionOffsets> partitions) {
+            return partitions.stream()
+                    .flatMap(each -> each.trend.stream())
+                    .reduce((one, other) -> new Trend(
+                            Collections.max(List.of(one.behind, other.behind)),
+                            one.arrivingPerSecond + other.arrivingPerSecond,
+                            one.consumedPerSecond + other.consumedPerSecond));
+        }
+
+        /** Returns whether more records arrive than are processed. */
+        public boolean grows() {
+            return arrivingPerSecond > consumedPerSecond * FASTER;
+        }
+
+        /** Returns whether more records are processed than arrive. */
+        public boolean shrinks() {
+            return consumedPerSecond >= arrivingPerSecond * FASTER;
+        }
+    }
+
+    /** How the wait of records compares with the delay that was declared or learned for their topic. */
+    public enum Timeliness {
+        ON_TIME,
+        /** They wait for longer, or their topic has no normal delay. */
+        LATE,
+        /** They were there before Topoxy saw the partition, and may be on time. */
+        UNKNOWN
+    }
+
+    /**
+     * Records that their member does not process.
+     *
+     * @param records their number as far as the end of the partition is known; there may be more
+     */
+    public record Blockage(long offset, long records, Duration age) {}
+
+    /**
+     * A transaction that keeps the group from reading further.
+     *
+     * @param offset its first offset, which is the last stable offset
+     */
+    public record OpenTransaction(long offset, Duration age, Optional<String> transactionalId) {}
+
+    /** Returns the number of waiting records, if it is known. */
+    public OptionalLong lag() {
+        return backlog.stream().mapToLong(Backlog::records).findFirst();
+    }
+
+    /** Returns the number of records that wait at least, also if the end of the partition is not current. */
+    public long leastLag() {
+        return lag().orElseGet(() -> commit.flatMap(known -> log.map(last -> Math.max(0, last.end() - known.offset)))
+                .orElse(0L));
+    }
+
+    /** Returns the last known end. A commit beyond it that came later shows that the partition has grown at least that far. */
+    public Optional<Long> end() {
+        return log.map(last -> commit.filter(known -> !known.since.isBefore(last.knownAt()))
+                .map(later -> Math.max(last.end(), later.offset))
+                .orElse(last.end()));
+    }
+
+    public TopicPartition name() {
+        return new TopicPartition(topic, partition);
+    }
+
+    public static Builder builder(TopicPartition name, PartitionState state) {
+        return new Builder(name, state);
+    }
+
+    /** Builds the snapshot of a partition. What is not set is unknown. */
+    public static final class Builder {
+        private final TopicPartition name;
+        private final PartitionState state;
+        private Optional<String> whyUnknown = Optional.empty();
+        private Optional<String> member = Optional.empty();
+        private Instant readAt = Instant.EPOCH;
+        private boolean readElsewhere;
+        private Optional<Commit> commit = Optional.empty();
+        private Optional<Log> log = Optional.empty();
+        private Optional<Backlog> backlog = Optional.empty();
+        private Optional<Backlog> minimumBacklog = Optional.empty();
+        private Optional<Instant> unknownSince = Optional.empty();
+        private OptionalDouble consumedPerSecond = OptionalDouble.empty();
+        private OptionalDouble arrivingPerSecond = OptionalDouble.empty();
+        private Optional<Duration> eventDelay = Optional.empty();
+        private Optional<Trend> trend = Optional.empty();
+        private Timeliness timeliness = Timeliness.LATE;
+        private Optional<Blockage> blockage = Optional.empty();
+        private Optional<OpenTransaction> openTransaction = Optional.empty();
+        private Optional<Loss> loss = Optional.empty();
+
+        private Builder(TopicPartition name, PartitionState state) {
+            this.name = name;
+            this.state = state;
+        }
+
+        public Builder whyUnknown(Optional<String> whyUnknown) {
+            this.whyUnknown = whyUnknown;
+            return this;
+        }
+
+        public Builder member(Optional<String> member) {
+            this.member = member;
+            return this;
+        }
+
+        public Builder readAt(Instant readAt) {
+            this.readAt = readAt;
+            return this;
+        }
+
+        public Builder readElsewhere(boolean readElsewhere) {
+            this.readElsewhere = readElsewhere;
+            return this;
+        }
+
+        public Builder commit(Optional<Commit> commit) {
+            this.commit = commit;
+            return this;
+        }
+
+        public Builder log(Optional<Log> log) {
+            this.log = log;
+            return this;
+        }
+
+        public Builder backlog(Optional<Backlog> backlog) {
+            this.backlog = backlog;
+            return this;
+        }
+
+        public Builder minimumBacklog(Optional<Backlog> minimumBacklog) {
+            this.minimumBacklog = minimumBacklog;
+            return this;
+        }
+
+        public Builder unknownSince(Optional<Instant> unknownSince) {
+            this.unknownSince = unknownSince;
+            return this;
+        }
+
+        public Builder consumedPerSecond(OptionalDouble consumedPerSecond) {
+            this.consumedPerSecond = consumedPerSecond;
+            return this;
+        }
+
+        public Builder arrivingPerSecond(OptionalDouble arrivingPerSecond) {
+            this.arrivingPerSecond = arrivingPerSecond;
+            return this;
+        }
+
+        public Builder eventDelay(Optional<Duration> eventDelay) {
+            this.eventDelay = eventDelay;
+            return this;
+        }
+
+        public Builder trend(Optional<Trend> trend) {
+            this.trend = trend;
+            return this;
+        }
+
+        public Builder timeliness(Timeliness timeliness) {
+            this.timeliness = timeliness;
+            return this;
+        }
+
+        public Builder blockage(Optional<Blockage> blockage) {
+            this.blockage = blockage;
+            return this;
+        }
+
+        public Builder openTransaction(Optional<OpenTransaction> openTransaction) {
+            this.openTransaction = openTransaction;
+            return this;
+        }
+
+        public Builder loss(Optional<Loss> loss) {
+            this.loss = loss;
+            return this;
+        }
+
+        public PartitionOffsets build() {
+            return new PartitionOffsets(
+                    name.topic(),
+                    name.partition(),
+                    state,
+                    whyUnknown,
+                    member,
+                    readAt,
+                    readElsewhere,
+                    commit,
+                    log,
+                    backlog,
+                    backlog.or(() -> minimumBacklog),
+                    unknownSince,
+                    consumedPerSecond,
+                    arrivingPerSecond,
+                    eventDelay,
+                    trend,
+                    timeliness,
+                    blockage,
+                    openTransaction,
+                    loss);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.filters.monitor.observe.traffic.InstanceHeartbeats;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * How long each thing may last before Topoxy draws a conclusion from it. States and rules have no durations of their own.
+ * The table in the manual is generated from this one.
+ */
+public enum Patience {
+    // Members.
+    HEARTBEAT(
+            Duration.ofSeconds(20),
+            "A member without heartbeats is silent. Two of its own intervals count if they are longer."),
+    RESTART(
+            Duration.ofMinutes(1),
+            "An application that neither runs a member nor fetches has stopped, and a silent member is missed. A job gets its usual pause and a quarter on top."),
+
+    REMOVAL_SHOWN(Duration.ofMinutes(30), "A removed member is reported, unless others have taken over its tasks."),
+
+    // Partitions.
+    OFFSETS(Duration.ofSeconds(20), "An offset that no broker has confirmed is unknown."),
+    COMMIT(Duration.ofSeconds(30), "A commit is due. The application's own interval counts if it is longer."),
+    OVERDUE(Duration.ofSeconds(15), "A record is overdue if it had waited this long when a commit was due."),
+    BLOCKED(
+            Duration.ofMinutes(1),
+            "A member that commits none of its waiting records is blocked. Twice the group's usual wait for a commit counts if it is longer."),
+    FIRST_COMMITS(
+            Duration.ofMinutes(15), "The same for a member that keeps fetching, until its commit interval is known."),
+    TRANSACTION(
+            Duration.ofSeconds(90),
+            "An open transaction holds back a partition. Twice the usual time counts if it is longer."),
+    BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
+    TREND(Duration.ofMinutes(2), "The input of an application that is behind is averaged over this time at most."),
+    FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
+    USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
+    DELAY_KEPT(Duration.ofHours(6), "The shortest delay of a topic remains its usual one, at least."),
+
+    RESET(
+            Duration.ofSeconds(15),
+            "Lost offsets or a new changelog are a problem, unless the other follows as in a reset."),
+    FUTURE(Duration.ofMinutes(1), "A stream time that jumps this far ahead of the clock is a problem."),
+    STREAM_TIME(
+            Duration.ofMinutes(1), "A stream time stands or trails. Two commit intervals count if they are longer."),
+
+    // Errors.
+    ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
+    TRANSIENT(
+            Duration.ofSeconds(15),
+            "A missing topic or replica, a quota, a transaction timeout, mixed topologies and a restore are reported."),
+    OUTAGE(Duration.ofMinutes(1), "Any other error that clients keep retrying is a problem."),
+    STEADY_RUN(
+            InstanceHeartbeats.STEADY, "An error is over if an instance has joined after it, and has run this long."),
+    TAKEOVER(Duration.ofSeconds(90), "An error is over if an instance keeps running this long after it."),
+
+    // Brokers.
+    RESPONSE(
+            Duration.ofSeconds(1),
+            "A broker is slow if its responses take this long, beyond the wait that a fetch asks for."),
+    HELD_UP(
+            Duration.ofSeconds(15),
+            "A slow broker, or Topoxy's repeated stalls, are a problem if they cost a thread this much of a minute."),
+
+    // Repetitions.
+    SAME_ROUND(Duration.ofSeconds(10), "Events within this time are one round of a loop."),
+    NEXT_ROUND(Duration.ofMinutes(2), "Rounds that are further apart do not start a loop."),
+    SLOW_ROUND(
+            Duration.ofMinutes(10),
+            "The same for timeouts, and while nothing is committed. A longer run is in no loop."),
+    LATE_ROUND(Duration.ofSeconds(45), "A loop ends when its next round is this late."),
+    SHORT_RUN(Duration.ofSeconds(90), "A stream thread that ends sooner has failed. A later restart starts no loop."),
+
+    // Reports of clients.
+    DROPS(Duration.ofMinutes(2), "Dropped records are a problem."),
+    POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
+    IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
+
+    // Risks.
+    FAILOVER(Duration.ofMinutes(1), "A failover that would restore state for longer is a risk."),
+
+    // Problems.
+    RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
+    RELAPSE(
+            Duration.ofMinutes(2),
+            "The same for slowness or an imbalance that has returned within this time, so that it does not flap."),
+    INHERITED(Duration.ofHours(1), "A problem from before a restart of Topoxy ends, unless it is found again."),
+    STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
+
+    AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),
+    LOSS_SHOWN(
+            Duration.ofSeconds(330),
+            "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),
+    EVENT_SHOWN(
+            Duration.ofSeconds(30),
+            "An event that is over, such as the death of a thread, is reported at least this long."),
+
+    // Webhooks.
+    FIRST_MESSAGE(Duration.ofSeconds(6), "A new problem is sent."),
+    SYMPTOM_MESSAGE(Duration.ofSeconds(16), "The same for a problem whose cause may still appear."),
+    NEXT_MESSAGE(Duration.ofSeconds(30), "A change or a recovery is sent."),
+    SAME_OUTAGE(Duration.ofMinutes(5), "Applications that lose or regain brokers within this time share one message."),
+    BEFORE_START(Duration.ofHours(1), "An application that stopped longer before Topoxy started is not sent.");
+
+    private final Duration duration;
+    private final String meaning;
+
+    Patience(Duration duration, String meaning) {
+        this.duration = duration;
+        this.meaning = meaning;
+    }
+
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Returns what Topoxy concludes after this time, as sentences for the manual. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Returns this duration, or a limit of the application itself if that is longer. */
+    public Duration orLonger(Duration own) {
+        return own.compareTo(duration) > 0 ? own : duration;
+    }
+
+    /** Returns whether something that has lasted for a time has used up this patience. */
+    public boolean isOverAfter(Duration lasted) {
+        return lasted.compareTo(duration) >= 0;
+    }
+
+    /** Returns whether this much time lies between two instants. */
+    public boolean hasPassed(Instant since, Instant until) {
+        return isOverAfter(Duration.between(since, until));
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Values at regular intervals until now. Unknown values are NaN. */
+public final class Series {
+
+    private static final int MAX_TREND_MINUTES = 4;
+
+    private final float[] values;
+    private final int perMinute;
+
+    /** Creates a series of these values, which must not change afterwards. */
+    public Series(float[] values, Duration interval) {
+        this.values = values;
+        this.perMinute = (int) Math.max(1, Duration.ofMinutes(1).dividedBy(interval));
+    }
+
+    /** Returns the known values of one minute. Minute 0 is the last one. */
+    private DoubleStream minute(int ago) {
+        int end = Math.max(0, values.length - ago * perMinute);
+        int start = Math.max(0, end - perMinute);
+        return IntStream.range(start, end).mapToDouble(i -> values[i]).filter(value -> !Double.isNaN(value));
+    }
+
+    private double average(int minutesAgo) {
+        return minute(minutesAgo).average().orElse(Double.NaN);
+    }
+
+    /** Returns the average change per minute during the last minutes, or empty if it is unknown. */
+    public OptionalDouble changePerMinute() {
+        for (int minutes = MAX_TREND_MINUTES; minutes > 0; minutes--) {
+            double change = (average(0) - average(minutes)) / minutes;
+            if (!Double.isNaN(change)) {
+                return OptionalDouble.of(change);
+            }
+        }
+        return OptionalDouble.empty();
+    }
+
+    /** Returns the last value of each of the last 60 minutes, oldest first. Unknown values are null. */
+    public List<@Nullable Long> lastHour() {
+        List<@Nullable Long> minutes = new ArrayList<>();
+        for (int ago = 59; ago >= 0; ago--) {
+            OptionalDouble last = minute(ago).reduce((earlier, later) -> later);
+            minutes.add(last.isPresent() ? Math.round(last.getAsDouble()) : null);
+        }
+        return minutes;
+    }
+}

@@ -1,0 +1,331 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.SeenTopology;
+import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
+import dev.topoxy.filters.group.ClassicLayout;
+import dev.topoxy.filters.group.ClassicLayout.Round;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
+import dev.topoxy.filters.monitor.observe.traffic.TopicUse.Kind;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.filters.monitor.share.fleet.Shared;
+import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology.Subtopology;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** Collects what this proxy and others see of the topologies of groups. Thread-safe; no method blocks. */
+public final class TopologyWatcher {
+
+    /** Time in which an application with stores restores or writes one of them. */
+    private static final Duration FIRST_USE = Duration.ofSeconds(10);
+
+    /**
+     * The code that a group runs.
+     *
+     * @param code the leader of a classic group, or the id of a topology of the streams protocol
+     * @param since when it has replaced other code. Topics that were used before may belong to that.
+     * @param round the leader's last round
+     * @param described the topics that the leader has described in that round
+     */
+    private record Run(String code, Instant since, Optional<Round> round, List<String> described) {}
+
+    private final Fleet fleet;
+    private final GroupRegistry registry;
+    private final Function<String, TopicUse> traffic;
+    private final Supplier<List<String>> withOffsets;
+    private final Function<String, Set<String>> committedTopics;
+    private final InstantSource clock;
+    private final BoundedMap<String, Run> runs;
+    private final Shared<SeenTopology> elsewhere;
+    private volatile DiscoveredGroups discovered = DiscoveredGroups.NONE;
+
+    /**
+     * Creates a watcher, and shares what it sees with the fleet.
+     *
+     * @param traffic returns the topics that the clients of a group use at this proxy
+     * @param withOffsets returns the groups with offsets at this proxy, which need not have members
+     * @param committedTopics returns the topics in which such a group has offsets
+     */
+    public TopologyWatcher(
+            Fleet fleet,
+            Function<String, TopicUse> traffic,
+            Supplier<List<String>> withOffsets,
+            Function<String, Set<String>> committedTopics,
+            HeapShare share,
+            InstantSource clock) {
+        this.fleet = fleet;
+        this.registry = fleet.groups();
+        this.traffic = traffic;
+        this.withOffsets = withOffsets;
+        this.committedTopics = committedTopics;
+        this.clock = clock;
+        this.runs = new BoundedMap<>(share);
+        this.elsewhere = fleet.share(
+                "topology", SeenTopology.class, new Shared.Source<>(() -> List.copyOf(idsHere()), this::here));
+    }
+
+    private Set<String> idsHere() {
+        Set<String> ids = new HashSet<>(registry.groupIds());
+        withOffsets.get().stream().filter(id -> !topicsRead(id).isEmpty()).forEach(ids::add);
+        return ids;
+    }
+
+    /** Adds the applications that are only known from the brokers, or replaces them. */
+    public void include(DiscoveredGroups groups) {
+        discovered = groups;
+    }
+
+    /** Notes what a leader has described, before other members list the changelogs that they restore. */
+    public void record(MemberEvent event) {
+        if (event instanceof MemberEvent.Accepted accepted
+                && accepted.assignment().isPresent()
+                && event.origin().protocol() == Protocol.CLASSIC) {
+            String groupId = event.origin().groupId();
+            registry.layout(groupId)
+                    .flatMap(ClassicLayout::round)
+                    .ifPresent(round -> run(groupId, round.leader(), Optional.of(round)));
+        }
+    }
+
+    private Run run(String groupId, String code, Optional<Round> round) {
+        Run last = runs.use(groupId);
+        if (last != null && last.code.equals(code) && last.round.equals(round)) {
+            return last;
+        }
+        Instant start = round.map(Round::from).orElseGet(clock::instant);
+        TopicUse use = traffic.apply(groupId);
+        Run run = new Run(
+                code,
+                last == null ? Instant.MIN : last.code.equals(code) ? last.since : start,
+                round,
+                round.isEmpty() || use.isFull() ? List.of() : List.copyOf(use.topics(Kind.DESCRIBED, start)));
+        runs.put(groupId, run);
+        return run;
+    }
+
+    /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
+    public Set<String> groupIds() {
+        Set<String> ids = idsHere();
+        ids.addAll(withOffsets.get());
+        ids.addAll(fleet.groupIds());
+        registry.streams().view().forEach(view -> ids.add(view.groupId()));
+        ids.addAll(discovered.ids());
+        return ids;
+    }
+
+    /** Returns the topics that the members of a group read through this proxy, including internal ones. */
+    public Set<String> topicsRead(String groupId) {
+        TopicUse use = traffic.apply(groupId);
+        Set<String> topics = new HashSet<>(use.topics(Kind.READ));
+        topics.addAll(use.topics(Kind.SUBSCRIBED));
+        return topics;
+    }
+
+    /** Returns the topics of a group that reads any. Its offsets still tell them when no proxy remembers its traffic. */
+    public Optional<Topics> topics(String groupId) {
+        Predicate<Topics> hasInputs = topics -> !topics.inputs().isEmpty();
+        return find(groupId).map(SeenTopology::topics).filter(hasInputs).or(() -> {
+            List<String> inputs = committedTopics.apply(groupId).stream()
+                    .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
+                    .toList();
+            return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
+                    .filter(hasInputs);
+        });
+    }
+
+    /** Returns whether clients of a group use or have used this proxy. */
+    public boolean isHere(String groupId) {
+        return fleet.hasClientsHere(groupId);
+    }
+
+    /** Returns whether this proxy stores the versions of a group. It leaves that to the leader's proxy, if there is one.
+     * Nothing is stored for a group without members, whose history may have been deleted. */
+    public boolean isWriter(String groupId) {
+        String leader = find(groupId).map(SeenTopology::leader).orElse("");
+        Set<String> members = members(groupId);
+        return isHere(groupId)
+                && !members.isEmpty()
+                && discovered.find(groupId).isEmpty()
+                && (!members.contains(leader)
+                        || here(groupId)
+                                .filter(own -> own.leader().equals(leader))
+                                .isPresent());
+    }
+
+    /** Returns the ids of a group's members at all proxies. */
+    public Set<String> members(String groupId) {
+        return discovered
+                .find(groupId)
+                .map(DiscoveredGroup::membership)
+                .orElseGet(() -> fleet.membership(groupId))
+                .members()
+                .stream()
+                .map(Member::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether a group has the streams protocol and the topology with this id. */
+    public boolean runsTopology(String groupId, Uuid id) {
+        return streamsGroup(groupId)
+                .flatMap(GroupView::topology)
+                .filter(topology -> topology.id().equals(id))
+                .isPresent();
+    }
+
+    /** Returns whether all clients of a group that this proxy has seen can push their description. */
+    public boolean canPush(String groupId) {
+        return streamsGroup(groupId)
+                .filter(view -> view.canPush() && view.partialTopology().isEmpty())
+                .isPresent();
+    }
+
+    /** Returns a group with the streams protocol, unless it has returned to the classic one. */
+    public Optional<GroupView> streamsGroup(String groupId) {
+        return registry.streams()
+                .view(groupId)
+                .filter(view -> registry.layout(groupId).isEmpty()
+                        || !registry.membership(groupId)
+                                .flatMap(Membership::protocol)
+                                .equals(Optional.of(Protocol.CLASSIC)));
+    }
+
+    /** Returns what all proxies have seen of a group, or else what the brokers say. */
+    public Optional<SeenTopology> find(String groupId) {
+        return discovered
+                .find(groupId)
+                .map(group -> SeenTopology.discovered(groupId, group))
+                .or(() -> atProxies(groupId));
+    }
+
+    private Optional<SeenTopology> atProxies(String groupId) {
+        List<SeenTopology> parts = new ArrayList<>();
+        here(groupId).ifPresent(parts::add);
+        List<Shared.Snapshot<SeenTopology>> others = elsewhere.snapshots(groupId);
+        boolean isRunning = !parts.isEmpty() || others.stream().anyMatch(snapshot -> !snapshot.old());
+        others.forEach(
+                other -> parts.add(other.old() && isRunning ? other.value().withoutTraffic() : other.value()));
+        return parts.isEmpty() ? Optional.empty() : Optional.of(SeenTopology.of(parts));
+    }
+
+    private Optional<SeenTopology> here(String groupId) {
+        if (canPush(groupId)) {
+            return Optional.empty();
+        }
+        return streamsGroup(groupId)
+                .map(this::ofStreams)
+                .or(() -> registry.layout(groupId).map(layout -> ofClassic(groupId, layout)))
+                .or(() -> registry.membership(groupId).map(members -> ofConsumers(groupId, members)))
+                .or(() -> withoutMembers(groupId));
+    }
+
+    /** Returns the input of consumers that assign their partitions themselves. */
+    private Optional<SeenTopology> withoutMembers(String groupId) {
+        List<String> inputs = List.copyOf(traffic.apply(groupId).topics(Kind.SUBSCRIBED));
+        return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
+                .filter(any -> !inputs.isEmpty())
+                .map(topics -> new SeenTopology(Optional.empty(), Instant.EPOCH, "", List.of(), topics));
+    }
+
+    private SeenTopology ofStreams(GroupView group) {
+        String groupId = group.groupId();
+        Instant since = group.topology()
+                .map(topology -> run(groupId, topology.id().toString(), Optional.empty()).since)
+                .orElse(Instant.MIN);
+        Topics topics = topics(groupId, traffic.apply(groupId), since);
+        return new SeenTopology(
+                group.partialTopology(), clock.instant().minus(group.lastSeen()), "", List.of(), topics);
+    }
+
+    private SeenTopology ofConsumers(String groupId, Membership membership) {
+        Topics used = topics(groupId, traffic.apply(groupId), Instant.MIN);
+        List<String> assigned = membership.members().stream()
+                .flatMap(member -> member.partitions().stream())
+                .flatMap(partitions -> partitions.byTopic().keySet().stream())
+                .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
+                .toList();
+        // A producer with the client id of a plain consumer may belong to another program.
+        Topics topics = new Topics(
+                assigned.isEmpty() ? used.inputs() : assigned,
+                membership.isPlainConsumer() ? List.of() : used.outputs(),
+                used.global(),
+                used.changelogs());
+        return new SeenTopology(Optional.empty(), Instant.EPOCH, "", List.of(), topics);
+    }
+
+    private SeenTopology ofClassic(String groupId, ClassicLayout layout) {
+        TopicUse use = traffic.apply(groupId);
+        Optional<Run> run = layout.round().map(round -> run(groupId, round.leader(), Optional.of(round)));
+        List<Subtopology> subtopologies = layout.topology(groupId).subtopologies();
+        Optional<List<String>> changelogs = run.flatMap(known -> changelogs(groupId, layout, known, use));
+        var assigned = new PartialTopology(
+                subtopologies, changelogs.orElse(List.of()), changelogs.isPresent(), List.of(), List.of(), true);
+        return new SeenTopology(
+                Optional.of(assigned).filter(any -> layout.complete() && !subtopologies.isEmpty()),
+                layout.updated(),
+                layout.round().map(Round::leader).orElse(""),
+                layout.isMixed() ? layout.subscriptions() : List.of(),
+                topics(groupId, use, run.map(Run::since).orElse(Instant.MIN)));
+    }
+
+    /**
+     * Returns all changelog topics, if they are known. The leader of an application without any asks for nothing, which
+     * looks the same as an admin client that uses another proxy.
+     */
+    private Optional<List<String>> changelogs(String groupId, ClassicLayout layout, Run run, TopicUse use) {
+        List<String> described = run.described.stream()
+                .filter(topic -> InternalTopics.isChangelog(groupId, topic))
+                .toList();
+        if (!described.isEmpty()) {
+            return Optional.of(described);
+        }
+        Instant assignedAt = run.round.orElseThrow().to();
+        boolean isStateless = clock.instant().isAfter(assignedAt.plus(FIRST_USE))
+                && use.adminSeen().isPresent()
+                && !use.isFull()
+                && topics(groupId, use, assignedAt).changelogs().isEmpty()
+                && layout.subtopologies().stream().noneMatch(ClassicLayout.Subtopology::hasStandbys)
+                && layout.subtopologies().stream()
+                        .flatMap(each -> each.sourceTopics().keySet().stream())
+                        .filter(topic -> InternalTopics.isRepartitionTopic(groupId, topic))
+                        .allMatch(run.described::contains);
+        return isStateless ? Optional.of(List.of()) : Optional.empty();
+    }
+
+    private static Topics topics(String groupId, TopicUse use, Instant since) {
+        Predicate<String> isChangelog = topic -> InternalTopics.isChangelog(groupId, topic);
+        Predicate<String> isExternal = isChangelog
+                .or(topic -> InternalTopics.isRepartitionTopic(groupId, topic))
+                .negate();
+        Set<String> written = use.topics(Kind.WRITTEN, since);
+        return new Topics(
+                use.topics(Kind.READ).stream().filter(isExternal).toList(),
+                written.stream().filter(isExternal).toList(),
+                List.copyOf(use.topics(Kind.READ_GLOBALLY)),
+                Stream.concat(written.stream(), use.topics(Kind.RESTORED, since).stream())
+                        .filter(isChangelog)
+                        .toList());
+    }
+}

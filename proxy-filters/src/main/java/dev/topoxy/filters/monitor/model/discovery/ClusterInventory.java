@@ -1,0 +1,121 @@
+package dev.topoxy.filters.monitor.model.discovery;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
+import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.topology.InternalTopics;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The Streams applications of a cluster at one time, for a command that looks once. Unlike {@link Discovery}, it looks at
+ * every group, finds out whether the brokers may hide any, and holds the offsets of only a few at a time. All methods may
+ * block. Not thread-safe.
+ */
+public final class ClusterInventory {
+
+    /** Brokers check the right to a name before they look for it. No group or topic is expected to have this one. */
+    private static final String UNUSED_NAME = "topoxy-audit";
+
+    /** Brokers answer for this many partitions well within the time limit of a query. */
+    private static final int PARTITIONS_PER_BATCH = 2_000;
+
+    private final GroupScan scan;
+    private final Set<Gap> gaps;
+    private final Map<String, DiscoveredGroup> groups = new TreeMap<>();
+    private final Map<String, Integer> partitions;
+
+    /** An application with its offsets. */
+    public record Item(String id, DiscoveredGroup group, GroupFacts offsets) {}
+
+    /**
+     * Finds the applications.
+     *
+     * @param wanted the ids of the applications to look for; empty for all
+     * @throws IOException if the brokers do not answer
+     * @throws org.apache.kafka.common.KafkaException if they reject the login
+     */
+    public ClusterInventory(Brokers brokers, BrokerQueries queries, Set<String> wanted, ModelClock clock)
+            throws IOException {
+        Predicate<String> isWanted = id -> wanted.isEmpty() || wanted.contains(id);
+        HeapShare share = HeapShare.unlimited();
+        ClusterQueries cluster = ClusterQueries.start(brokers, brokers.bootstrapServers());
+        scan = new GroupScan(
+                new PolledOffsets(queries, share, clock::nanoTime, clock),
+                id -> Membership.NONE,
+                share,
+                clock::nanoTime,
+                clock);
+        gaps = scan.runOnce(cluster, isWanted);
+        scan.ids().stream()
+                .filter(isWanted)
+                .forEach(id -> groups.put(id, scan.find(id).orElseThrow()));
+        partitions = cluster.partitions(groups.values().stream()
+                .flatMap(group -> group.topics().stream())
+                .collect(Collectors.toSet()));
+
+        // The rights tell whether an empty list is true.
+        gaps.remove(Gap.NO_GROUPS);
+        if (wanted.isEmpty() && !cluster.listsAllGroups(UNUSED_NAME)) {
+            gaps.add(Gap.HIDDEN_GROUPS);
+        }
+        List<String> unusedTopics = wanted.isEmpty()
+                ? List.of(UNUSED_NAME)
+                : wanted.stream()
+                        .map(id -> InternalTopics.changelog(id, UNUSED_NAME))
+                        .toList();
+        if (!cluster.partitions(unusedTopics).keySet().containsAll(unusedTopics)) {
+            gaps.add(Gap.HIDDEN_TOPICS);
+        }
+    }
+
+    /** Returns the applications that were found, sorted. */
+    public List<String> ids() {
+        return List.copyOf(groups.keySet());
+    }
+
+    /** Returns why applications or their topics may be missing, each with its fix. */
+    public List<String> gaps() {
+        return gaps.stream().sorted().map(Gap::text).toList();
+    }
+
+    /** Asks for the offsets of all applications, and passes them on in batches. */
+    public void forEachBatch(Consumer<List<Item>> action) {
+        Map<String, PolledOffsets.Reading> batch = new LinkedHashMap<>();
+        int size = 0;
+        for (Map.Entry<String, DiscoveredGroup> each : groups.entrySet()) {
+            PolledOffsets.Reading reading = each.getValue().reading(each.getKey(), partitions);
+            batch.put(each.getKey(), reading);
+            size += reading.partitions().size();
+            if (size >= PARTITIONS_PER_BATCH) {
+                action.accept(poll(batch));
+                batch.clear();
+                size = 0;
+            }
+        }
+        if (!batch.isEmpty()) {
+            action.accept(poll(batch));
+        }
+    }
+
+    private List<Item> poll(Map<String, PolledOffsets.Reading> batch) {
+        PolledOffsets offsets = scan.offsets();
+        offsets.poll(List.copyOf(batch.values()));
+        List<Item> items = batch.keySet().stream()
+                .map(id -> new Item(id, Objects.requireNonNull(groups.get(id)), offsets.find(id)))
+                .toList();
+        offsets.clear();
+        return items;
+    }
+}

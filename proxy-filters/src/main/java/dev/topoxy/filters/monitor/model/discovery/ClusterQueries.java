@@ -1,0 +1,160 @@
+package dev.topoxy.filters.monitor.model.discovery;
+
+import dev.topoxy.filters.group.Protocol;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
+import org.apache.kafka.common.utils.Utils;
+
+/** The questions of one round. Each is one request, which changes nothing, and fails like {@link Brokers#ask}. */
+final class ClusterQueries {
+
+    private final Brokers brokers;
+
+    /** A broker that has just responded. */
+    private final Node any;
+
+    private final List<Node> nodes;
+
+    private ClusterQueries(Brokers brokers, Node any, List<Node> nodes) {
+        this.brokers = brokers;
+        this.any = any;
+        this.nodes = nodes;
+    }
+
+    /** Asks the first of these addresses that responds for the brokers of the cluster. */
+    static ClusterQueries start(Brokers brokers, List<Node> addresses) throws IOException {
+        IOException failure = new IOException("No address of a broker is known");
+        for (Node address : addresses) {
+            try {
+                var metadata =
+                        brokers.ask(address, new MetadataRequest.Builder(List.of(), false), MetadataResponseData.class);
+                return new ClusterQueries(
+                        brokers,
+                        address,
+                        metadata.brokers().stream()
+                                .map(each -> new Node(each.nodeId(), each.host(), each.port()))
+                                .toList());
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    /**
+     * Passes on the groups of a coordinator that can be Streams applications.
+     *
+     * @return the number of all its groups that Topoxy may see
+     */
+    int listGroups(Node broker, BiConsumer<String, ListedGroup.Listing> listed) throws IOException {
+        var response = brokers.ask(
+                broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponseData.class);
+        if (response.errorCode() != Errors.NONE.code()) {
+            throw new IOException(Errors.forCode(response.errorCode()).message());
+        }
+        response.groups()
+                .forEach(group -> protocol(group)
+                        .ifPresent(protocol -> listed.accept(
+                                group.groupId(),
+                                new ListedGroup.Listing(
+                                        broker.id(),
+                                        protocol,
+                                        GroupState.parse(group.groupState()) != GroupState.EMPTY))));
+        return response.groups().size();
+    }
+
+    /** Brokers before 3.8 name no type. A group whose offsets were only set by a tool has no protocol type. */
+    private static Optional<Protocol> protocol(ListGroupsResponseData.ListedGroup group) {
+        GroupType type = group.groupType().isEmpty() ? GroupType.CLASSIC : GroupType.parse(group.groupType());
+        if (type == GroupType.STREAMS) {
+            return Optional.of(Protocol.STREAMS);
+        }
+        boolean consumes =
+                group.protocolType().isEmpty() || group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
+        return type == GroupType.CLASSIC && consumes ? Optional.of(Protocol.CLASSIC) : Optional.empty();
+    }
+
+    List<DescribeGroupsResponseData.DescribedGroup> describeClassic(Node coordinator, List<String> groups)
+            throws IOException {
+        var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(groups));
+        return brokers.ask(coordinator, request, DescribeGroupsResponseData.class)
+                .groups();
+    }
+
+    List<StreamsGroupDescribeResponseData.DescribedGroup> describeStreams(Node coordinator, List<String> groups)
+            throws IOException {
+        var request =
+                new StreamsGroupDescribeRequest.Builder(new StreamsGroupDescribeRequestData().setGroupIds(groups));
+        return brokers.ask(coordinator, request, StreamsGroupDescribeResponseData.class)
+                .groups();
+    }
+
+    /**
+     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, so this asks for
+     * a group that only a right to all groups covers. The right to describe the cluster lists all groups, too.
+     */
+    boolean listsAllGroups(String unusedName) throws IOException {
+        if (describeClassic(any, List.of(unusedName)).stream()
+                .noneMatch(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())) {
+            return true;
+        }
+        var request = new DescribeClusterRequest.Builder(
+                new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
+        try {
+            int rights =
+                    brokers.ask(any, request, DescribeClusterResponseData.class).clusterAuthorizedOperations();
+            return Utils.from32BitField(rights).contains(AclOperation.DESCRIBE.code());
+        } catch (UnsupportedVersionException e) {
+            return false;
+        }
+    }
+
+    /** Returns the partition counts of all topics that Topoxy may describe. */
+    Map<String, Integer> allTopics() throws IOException {
+        return partitions(MetadataRequest.Builder.allTopics());
+    }
+
+    /** Returns the partition counts of topics. It is 0 if a topic does not exist, and missing if access is denied. */
+    Map<String, Integer> partitions(Collection<String> topics) throws IOException {
+        return topics.isEmpty() ? Map.of() : partitions(new MetadataRequest.Builder(List.copyOf(topics), false));
+    }
+
+    private Map<String, Integer> partitions(MetadataRequest.Builder request) throws IOException {
+        Map<String, Integer> partitions = new HashMap<>();
+        brokers.ask(any, request, MetadataResponseData.class).topics().stream()
+                .filter(topic -> topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                .forEach(
+                        topic -> partitions.put(topic.name(), topic.partitions().size()));
+        return partitions;
+    }
+}

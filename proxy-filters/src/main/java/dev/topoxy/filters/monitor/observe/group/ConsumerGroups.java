@@ -1,0 +1,228 @@
+package dev.topoxy.filters.monitor.observe.group;
+
+import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.Client;
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.log.ConnectionId;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.GroupQueries;
+import dev.topoxy.filters.group.MemberEvent;
+import dev.topoxy.filters.group.MemberEvent.Accepted;
+import dev.topoxy.filters.group.MemberEvent.Assignment;
+import dev.topoxy.filters.group.MemberEvent.Join;
+import dev.topoxy.filters.group.MemberEvent.Left;
+import dev.topoxy.filters.group.MemberEvent.Origin;
+import dev.topoxy.filters.group.MemberEvent.Profile;
+import dev.topoxy.filters.group.MemberEvent.Rejected;
+import dev.topoxy.filters.group.MemberEvent.Work;
+import dev.topoxy.filters.group.Partitions;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Roster;
+import dev.topoxy.filters.group.Trigger;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the plain consumers that use {@code group.protocol=consumer}, and those of share groups. */
+public final class ConsumerGroups implements Feature {
+
+    private static final int DESCRIBE_VERSION = 1;
+
+    private final GroupRegistry groups;
+    private final Function<Uuid, Optional<String>> topicNames;
+
+    /** Creates the feature. These protocols only send the ids of topics, so it needs a source of their names. */
+    public ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames) {
+        this.groups = groups;
+        this.topicNames = topicNames;
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of(new ConsumerHeartbeats(connection.id()), new ShareHeartbeats(connection.id()));
+    }
+
+    /** Turns the heartbeats on one connection into events. */
+    private abstract class Heartbeats<Q extends ApiMessage, R extends ApiMessage> extends RosterFilter<Q, R> {
+        final ConnectionId connection;
+
+        Heartbeats(ApiKeys api, ConnectionId connection) {
+            super(api, groups);
+            this.connection = connection;
+        }
+
+        abstract MemberEvent event(Q request, R response, Client client);
+
+        @Override
+        public List<Observer> observers() {
+            return List.of(new MessageObserver<Q, R>() {
+                @Override
+                public ApiKeys apiKey() {
+                    return Heartbeats.this.apiKey();
+                }
+
+                @Override
+                public void observe(Q request, R response, AuthorizableRequestContext client) {
+                    MemberEvent event = event(request, response, Client.of(client));
+                    if (event instanceof Accepted) {
+                        acceptedIn(event.origin().groupId());
+                    }
+                    groups.record(event);
+                }
+            });
+        }
+    }
+
+    private final class ConsumerHeartbeats
+            extends Heartbeats<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
+
+        ConsumerHeartbeats(ConnectionId connection) {
+            super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, connection);
+        }
+
+        @Override
+        MemberEvent event(
+                ConsumerGroupHeartbeatRequestData request, ConsumerGroupHeartbeatResponseData response, Client client) {
+            // In version 0, the broker chooses the id of a new member.
+            String memberId = request.memberId().isEmpty() && response.memberId() != null
+                    ? response.memberId()
+                    : request.memberId();
+            Origin origin = new Origin(request.groupId(), memberId, Protocol.CONSUMER, connection, client);
+            return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
+                    .orElseGet(() -> new Accepted(
+                            origin,
+                            response.memberEpoch(),
+                            request.memberEpoch() == 0
+                                    ? Optional.of(join(
+                                            request.instanceId(),
+                                            request.subscribedTopicNames(),
+                                            Optional.of(Duration.ofMillis(request.rebalanceTimeoutMs()))))
+                                    : Optional.empty(),
+                            Optional.ofNullable(response.assignment())
+                                    .map(assigned -> assignment(
+                                            partitions(
+                                                    assigned.topicPartitions(),
+                                                    each -> Map.entry(each.topicId(), each.partitions())),
+                                            response.heartbeatIntervalMs())),
+                            Optional.ofNullable(request.topicPartitions())
+                                    .flatMap(owned ->
+                                            partitions(owned, each -> Map.entry(each.topicId(), each.partitions())))
+                                    .map(Work::of),
+                            Optional.empty(),
+                            false));
+        }
+
+        @Override
+        protected CompletableFuture<?> describe(Call call, String groupId, int epoch) {
+            ApiMessage request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId));
+            return GroupQueries.<ConsumerGroupDescribeResponseData>send(call, request, DESCRIBE_VERSION)
+                    .thenAccept(response -> response.groups().stream()
+                            .filter(group -> group.errorCode() == Errors.NONE.code())
+                            .forEach(group -> groups.described(groupId, Roster.of(group))));
+        }
+    }
+
+    private final class ShareHeartbeats
+            extends Heartbeats<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
+
+        ShareHeartbeats(ConnectionId connection) {
+            super(ApiKeys.SHARE_GROUP_HEARTBEAT, connection);
+        }
+
+        @Override
+        MemberEvent event(
+                ShareGroupHeartbeatRequestData request, ShareGroupHeartbeatResponseData response, Client client) {
+            Origin origin = new Origin(request.groupId(), request.memberId(), Protocol.SHARE, connection, client);
+            return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
+                    .orElseGet(() -> new Accepted(
+                            origin,
+                            response.memberEpoch(),
+                            request.memberEpoch() == 0
+                                    ? Optional.of(join(null, request.subscribedTopicNames(), Optional.empty()))
+                                    : Optional.empty(),
+                            Optional.ofNullable(response.assignment())
+                                    .map(assigned -> assignment(
+                                            partitions(
+                                                            assigned.topicPartitions(),
+                                                            each -> Map.entry(each.topicId(), each.partitions()))
+                                                    .map(Partitions::asShared),
+                                            response.heartbeatIntervalMs())),
+                            Optional.empty(),
+                            Optional.empty(),
+                            false));
+        }
+
+        @Override
+        protected CompletableFuture<?> describe(Call call, String groupId, int epoch) {
+            ApiMessage request = new ShareGroupDescribeRequestData().setGroupIds(List.of(groupId));
+            return GroupQueries.<ShareGroupDescribeResponseData>send(call, request, DESCRIBE_VERSION)
+                    .thenAccept(response -> response.groups().stream()
+                            .filter(group -> group.errorCode() == Errors.NONE.code())
+                            .forEach(group -> groups.described(groupId, Roster.of(group))));
+        }
+    }
+
+    /** Returns the event of a heartbeat that has failed, or with which its member leaves. */
+    private static Optional<MemberEvent> unlessAccepted(Origin origin, int sentEpoch, short error) {
+        if (error != Errors.NONE.code()) {
+            return Optional.of(new Rejected(origin, Errors.forCode(error)));
+        }
+        return sentEpoch < 0 ? Optional.of(new Left(origin, Trigger.UNKNOWN)) : Optional.empty();
+    }
+
+    private static Join join(
+            @Nullable String instanceId, @Nullable List<String> topics, Optional<Duration> rebalanceTimeout) {
+        return new Join(
+                GroupKind.CONSUMER,
+                Trigger.STARTED,
+                Profile.ofConsumer(Optional.ofNullable(instanceId), Objects.requireNonNullElse(topics, List.of())),
+                Optional.empty(),
+                Optional.empty(),
+                rebalanceTimeout,
+                false);
+    }
+
+    private static Assignment assignment(Optional<Partitions> partitions, int heartbeatIntervalMs) {
+        return new Assignment(
+                new Work(Optional.empty(), partitions),
+                Optional.of(Duration.ofMillis(heartbeatIntervalMs)),
+                Optional.empty());
+    }
+
+    /** Returns the partitions in a message, or empty if the name of one of their topics is unknown. */
+    private <T> Optional<Partitions> partitions(List<T> topics, Function<T, Map.Entry<Uuid, List<Integer>>> numbers) {
+        Map<String, List<Integer>> byName = new HashMap<>();
+        for (T element : topics) {
+            Map.Entry<Uuid, List<Integer>> topic = numbers.apply(element);
+            Optional<String> name = topicNames.apply(topic.getKey());
+            if (name.isEmpty()) {
+                return Optional.empty();
+            }
+            byName.put(name.get(), topic.getValue());
+        }
+        return Optional.of(new Partitions(byName));
+    }
+}

@@ -1,0 +1,26 @@
+package dev.topoxy.filters.monitor.observe.group.classic;
+
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import java.util.List;
+
+/** Follows the consumers and Streams applications that use the classic group protocol. */
+public final class ClassicGroups implements Feature {
+
+    private final GroupRegistry groups;
+    private final Drafts drafts;
+
+    /** Creates the feature. The share is charged for what it holds during rebalances. */
+    public ClassicGroups(GroupRegistry groups, HeapShare share) {
+        this.groups = groups;
+        this.drafts = new Drafts(share, groups::nanoTime);
+    }
+
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of(new MemberConnection(connection, groups, drafts));
+    }
+}

@@ -1,0 +1,16 @@
+package dev.topoxy.filters.monitor.observe.offset;
+
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The settings of a topic that are in effect. Managed services hide some of them.
+ *
+ * @param hasOwnRetention whether {@code retention.ms} is set on the topic, and is not the default of the brokers
+ */
+@NullMarked
+public record LogSettings(
+        CleanupPolicy cleanup,
+        boolean hasOwnRetention,
+        Optional<Integer> minInSyncReplicas,
+        Optional<Boolean> uncleanElections) {}

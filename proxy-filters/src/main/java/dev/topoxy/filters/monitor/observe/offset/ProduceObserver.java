@@ -1,0 +1,83 @@
+package dev.topoxy.filters.monitor.observe.offset;
+
+import dev.topoxy.core.filter.Exchange;
+import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldSelection;
+import dev.topoxy.filters.monitor.observe.traffic.Attribution;
+import dev.topoxy.filters.monitor.observe.traffic.ClientRole;
+import dev.topoxy.filters.monitor.observe.traffic.TopicNames;
+import dev.topoxy.filters.topology.InternalTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Takes the growth of an application's output topics from the offsets that its records get. */
+final class ProduceObserver implements FieldObserver {
+
+    private static final Field TOPIC = response("responses.name");
+    private static final Field TOPIC_ID = response("responses.topic_id");
+    private static final Field PARTITIONS = response("responses.partition_responses");
+    private static final Field NUMBER = response("responses.partition_responses.index");
+    private static final Field ERROR = response("responses.partition_responses.error_code");
+    private static final Field OFFSET = response("responses.partition_responses.base_offset");
+    private static final FieldSelection FIELDS = FieldSelection.of(TOPIC, TOPIC_ID, PARTITIONS, NUMBER, ERROR, OFFSET);
+
+    private final OffsetTracker tracker;
+    private final TopicNames names;
+    private final Attribution.Link link;
+    private final ReaderGroups groups;
+    private long now;
+
+    ProduceObserver(OffsetTracker tracker, TopicNames names, Attribution.Link link) {
+        this.tracker = tracker;
+        this.names = names;
+        this.link = link;
+        this.groups = new ReaderGroups(tracker, link);
+    }
+
+    private static Field response(String path) {
+        return Field.inResponse(ApiKeys.PRODUCE, path);
+    }
+
+    @Override
+    public FieldSelection selection() {
+        return FIELDS;
+    }
+
+    /** Other producers share nothing with a consumer but a default client id. */
+    @Override
+    public boolean isInterested() {
+        return link.role() == ClientRole.PRODUCER && link.groupId() != null;
+    }
+
+    @Override
+    public void responseStarted(Exchange exchange) {
+        now = tracker.millis();
+        groups.refresh(now);
+    }
+
+    @Override
+    public void elementEnded(Field array, Exchange exchange) {
+        ReaderGroups.Candidate candidate = groups.only();
+        TrackedOffsets group = candidate == null ? null : candidate.get();
+        String topic = names.nameIn(exchange, TOPIC, TOPIC_ID);
+        if (candidate != null
+                && group != null
+                && topic != null
+                && exchange.number(ERROR) == Errors.NONE.code()
+                && exchange.number(OFFSET) >= 0) {
+            synchronized (group) {
+                int number = (int) exchange.number(NUMBER);
+                group.wrote(topic, number, exchange.number(OFFSET), now);
+                if (InternalTopics.isChangelog(candidate.id(), topic)) {
+                    group.logged(topic, number, exchange.number(OFFSET), now);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void responseEnded(Exchange exchange) {
+        groups.measure();
+    }
+}

@@ -1,0 +1,182 @@
+package dev.topoxy.filters.monitor.observe.telemetry;
+
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decodes the metrics that clients push, and passes them to the {@link MetricsTable}. Decoding runs on a separate
+ * thread, because a push of a few kilobytes can take milliseconds. Thread-safe.
+ */
+final class MetricsCollector implements AutoCloseable {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(MetricsCollector.class), Duration.ofMinutes(1));
+
+    /** Size of the waiting pushes at which they are decoded without further delay. */
+    private static final int BATCH_BYTES = 64 * 1024;
+
+    /**
+     * A push that is waiting to be decoded.
+     *
+     * @param terminating whether the client closes after this push
+     * @param receivedNanos time at which it was received
+     */
+    record Push(
+            PushedMetrics.Sender sender, String clientId, boolean terminating, Payload payload, long receivedNanos) {}
+
+    private final MetricsTable table;
+    private final Duration linger;
+    private final TelemetryListener listener;
+    private final TaskQueue decoder;
+    private final ModelClock clock;
+
+    /** Bytes that further pushes may use until they are decoded. */
+    private final Semaphore room;
+
+    /** Pushes that wait for the decoder. Also the lock for {@link #waitingBytes}. */
+    private final List<Push> waiting = new ArrayList<>();
+
+    private long waitingBytes;
+    private boolean isScheduled;
+
+    private volatile Function<String, Set<String>> topicsOfGroup = groupId -> Set.of();
+
+    /**
+     * Creates a collector.
+     *
+     * @param linger maximum time for which a push waits for others
+     * @param maxBytes maximum size of all pushes that wait for a broker or for the decoder
+     */
+    MetricsCollector(
+            String clusterName,
+            MetricsTable table,
+            Duration linger,
+            int maxBytes,
+            TelemetryListener listener,
+            TaskRunner runner) {
+        this.table = table;
+        this.linger = linger;
+        this.listener = listener;
+        this.room = new Semaphore(maxBytes);
+        this.decoder = runner.newQueue("telemetry-" + clusterName);
+        this.clock = runner.clock();
+    }
+
+    /**
+     * Decodes a push later, if its sender may report. Drops it if too many are waiting.
+     *
+     * @param allowed may complete late, because a broker handles the requests of a connection in order
+     * @return whether the push was accepted for decoding
+     */
+    CompletableFuture<Boolean> submit(Push push, CompletableFuture<Boolean> allowed) {
+        if (!room.tryAcquire(sizeOf(push))) {
+            listener.pushDropped(DropReason.QUEUE_FULL);
+            return CompletableFuture.completedFuture(false);
+        }
+        return allowed.exceptionally(failure -> false).thenApply(isAllowed -> {
+            if (isAllowed && tryEnqueue(push)) {
+                return true;
+            }
+            room.release(sizeOf(push));
+            listener.pushDropped(isAllowed ? DropReason.QUEUE_FULL : DropReason.NOT_A_MEMBER);
+            return false;
+        });
+    }
+
+    /** Returns the steady time, for {@link Push#receivedNanos}. */
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    void nameTopicsWith(Function<String, Set<String>> topics) {
+        topicsOfGroup = topics;
+    }
+
+    private static int sizeOf(Push push) {
+        return (int) HeapSize.of(push);
+    }
+
+    /** Adds a push to the next batch. Decoding single pushes takes far more CPU time, because the caches are cold. */
+    private boolean tryEnqueue(Push push) {
+        int bytes = sizeOf(push);
+        synchronized (waiting) {
+            if (decoder.isClosed()) {
+                return false;
+            }
+            if (waitingBytes < BATCH_BYTES && waitingBytes + bytes >= BATCH_BYTES) {
+                decoder.execute(this::decodeWaiting);
+            } else if (!isScheduled) {
+                isScheduled = true;
+                decoder.schedule(linger, this::decodeAfterLinger);
+            }
+            waiting.add(push);
+            waitingBytes += bytes;
+            return true;
+        }
+    }
+
+    private void decodeAfterLinger() {
+        synchronized (waiting) {
+            isScheduled = false;
+        }
+        decodeWaiting();
+    }
+
+    private void decodeWaiting() {
+        Queue<Push> batch;
+        synchronized (waiting) {
+            batch = new ArrayDeque<>(waiting);
+            waiting.clear();
+            waitingBytes = 0;
+        }
+        for (Push push = batch.poll(); push != null; push = batch.poll()) {
+            decode(push);
+            room.release(sizeOf(push));
+        }
+    }
+
+    private void decode(Push push) {
+        long start = clock.nanoTime();
+        try {
+            PushedMetrics pushed = PushedMetricsReader.read(push.payload())
+                    .withTrueNames(() -> topicsOfGroup.apply(push.sender().groupId()));
+            if (table.tryStore(push, pushed)) {
+                listener.pushStored(clock.nanoTime() - start);
+            } else {
+                listener.pushDropped(DropReason.NO_MEMORY);
+            }
+        } catch (PushTooLargeException e) {
+            listener.pushDropped(DropReason.TOO_LARGE);
+        } catch (IOException e) {
+            listener.pushDropped(DropReason.MALFORMED);
+        } catch (RuntimeException e) {
+            log.warn("decode", "Could not process the metrics of a client. Ignored them.", e);
+            listener.pushDropped(DropReason.MALFORMED);
+        }
+    }
+
+    /** Accepts no more pushes. Decodes those that wait in the background, and then removes all metrics. */
+    @Override
+    public void close() {
+        synchronized (waiting) {
+            decoder.closeWith(() -> {
+                decodeWaiting();
+                table.clear();
+            });
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.topoxy.filters.monitor.share.fleet;
+
+import dev.topoxy.core.limit.BoundedMap;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** The last summary of each other proxy for each group, within a heap share. One thread writes, and any may read. */
+final class Summaries {
+
+    /** Time for which the last summary of a proxy is kept. A proxy keeps its own groups for as long. */
+    static final Duration RETENTION = Duration.ofHours(1);
+
+    record Source(String groupId, Uuid proxy) {}
+
+    /** What another proxy has seen of a group. */
+    record Summary(Membership membership, Map<String, Record> sections, long receivedNanos) {
+
+        boolean isEmpty() {
+            return sections.isEmpty() && membership.equals(Membership.NONE);
+        }
+    }
+
+    private final BoundedMap<Source, Summary> summaries;
+    private final BoundedMap<String, List<Uuid>> proxiesByGroup;
+
+    Summaries(HeapShare share, LongSupplier nanoTime) {
+        summaries = new BoundedMap<>(share, RETENTION, nanoTime);
+        proxiesByGroup = new BoundedMap<>(share, RETENTION, nanoTime);
+    }
+
+    Set<String> groupIds() {
+        return summaries.keys().stream().map(Source::groupId).collect(Collectors.toSet());
+    }
+
+    Stream<Summary> of(String groupId) {
+        return proxies(groupId).flatMap(proxy -> Stream.ofNullable(summaries.get(new Source(groupId, proxy))));
+    }
+
+    private Stream<Uuid> proxies(String groupId) {
+        return Stream.ofNullable(proxiesByGroup.get(groupId)).flatMap(List::stream);
+    }
+
+    /**
+     * Replaces a summary if there is room. Returns false otherwise.
+     *
+     * @param isOld selects the summaries that give way, oldest first
+     */
+    boolean tryPut(Source source, Summary summary, Predicate<Summary> isOld) {
+        if (summary.isEmpty()) {
+            summaries.remove(source);
+            return true;
+        }
+        if (tryPut(source, summary)) {
+            return true;
+        }
+        for (Map.Entry<Source, Summary> eldest : summaries.entries()) {
+            if (!isOld.test(eldest.getValue())) {
+                break;
+            }
+            summaries.remove(eldest.getKey());
+            if (tryPut(source, summary)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean tryPut(Source source, Summary summary) {
+        return summaries.tryPutQuietly(source, summary)
+                && proxiesByGroup.tryPutQuietly(source.groupId(), proxiesWith(source));
+    }
+
+    /** Replaces a summary, and evicts any others if necessary. */
+    void put(Source source, Summary summary) {
+        summaries.put(source, summary);
+        proxiesByGroup.put(source.groupId(), proxiesWith(source));
+    }
+
+    private List<Uuid> proxiesWith(Source source) {
+        Stream<Uuid> known =
+                proxies(source.groupId()).filter(proxy -> summaries.get(new Source(source.groupId(), proxy)) != null);
+        return Stream.concat(known, Stream.of(source.proxy())).distinct().toList();
+    }
+
+    /** Removes the summaries of all other groups, and returns their sources. */
+    List<Source> retain(Predicate<String> groupIds) {
+        List<Source> others = summaries.keys().stream()
+                .filter(source -> !groupIds.test(source.groupId()))
+                .toList();
+        others.forEach(summaries::remove);
+        proxiesByGroup.keys().stream().filter(groupIds.negate()).forEach(proxiesByGroup::remove);
+        return others;
+    }
+}

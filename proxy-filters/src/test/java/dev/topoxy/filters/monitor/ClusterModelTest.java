@@ -1,0 +1,132 @@
+package dev.topoxy.filters.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.limit.HeapPart;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.testkit.CheckpointHistory;
+import dev.topoxy.filters.testkit.LastingRecords;
+import dev.topoxy.filters.testkit.ScriptedConnection;
+import dev.topoxy.filters.testkit.ScriptedService;
+import dev.topoxy.filters.testkit.StubBroker;
+import dev.topoxy.filters.testkit.TestModel;
+import dev.topoxy.filters.testkit.VirtualTime;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.junit.jupiter.api.Test;
+
+class ClusterModelTest {
+
+    private final VirtualTime time = new VirtualTime(Instant.parse("2026-01-05T14:00:00Z"));
+    private final HeapShare share = new HeapShare("groups", 2_000_000, "Members are missing");
+    private final ClusterModel model =
+            TestModel.on(time.newRunner()).heap(share, HeapShare.unlimited()).start();
+
+    private void join(String group) {
+        join(model, group);
+    }
+
+    private static void join(ClusterModel model, String group) {
+        new ScriptedConnection(StubBroker.kafka43(), model)
+                .relay(
+                        new JoinGroupRequestData()
+                                .setGroupId(group)
+                                .setProtocolType("consumer")
+                                .setSessionTimeoutMs(45_000),
+                        9)
+                .accept(new JoinGroupResponseData()
+                        .setGenerationId(1)
+                        .setProtocolName("stream")
+                        .setMemberId("member"));
+    }
+
+    private Applications applications() {
+        return model.applications().orElseThrow();
+    }
+
+    /** Also covers methods that are added later. */
+    @Test
+    void no_answer_about_a_hidden_application_reveals_whether_it_exists() throws Exception {
+        join("shop");
+        time.advance(Duration.ofMinutes(5));
+        assertThat(applications().problems("shop")).isNotEmpty();
+        Applications view = applications().restrictedTo("other"::equals);
+
+        for (Object source : List.of(view, view.groups(), view.metrics())) {
+            for (Method question : questionsByName(source)) {
+                assertThat(question.invoke(source, "shop"))
+                        .as("%s", question)
+                        .isEqualTo(question.invoke(source, "absent"));
+            }
+        }
+        assertThat(view.list()).isEmpty();
+        assertThat(view.problemCounts()).isEmpty();
+        assertThat(view.groupsWithProblems()).isEmpty();
+        assertThat(view.restrictedTo(any -> true).find("shop")).isEmpty();
+    }
+
+    private static List<Method> questionsByName(Object source) {
+        List<Method> questions = Stream.of(source.getClass().getMethods())
+                .filter(method -> List.of(method.getParameterTypes()).equals(List.of(String.class)))
+                .filter(method -> !method.getName().equals("shows"))
+                .toList();
+        assertThat(questions).isNotEmpty();
+        return questions;
+    }
+
+    @Test
+    void restarts_that_do_not_fit_into_their_part_are_a_shortage() {
+        HeapShare restarts = share.part(HeapPart.RESTARTS);
+        assertThat(restarts.tryAcquire(restarts.capacity())).isTrue();
+
+        join("shop");
+
+        assertThat(share.shortage())
+                .contains("The heap share for groups is full. Restarts may be missing. Raise -Xmx.");
+        time.advance(Duration.ofMinutes(5));
+        assertThat(applications().problems("shop"))
+                .as("the members are still known")
+                .isNotEmpty();
+    }
+
+    @Test
+    void after_a_restart_a_sidecar_only_takes_the_applications_of_its_own_store_for_its_own() {
+        assertThat(problemsAfterRestart(LastingRecords.likeFiles(time))).isNotEmpty();
+        assertThat(problemsAfterRestart(LastingRecords.likeTopic(time))).isEmpty();
+    }
+
+    private List<Problem> problemsAfterRestart(LastingRecords records) {
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(records));
+        TestModel sidecar = TestModel.on(time.newRunner())
+                .mode(Mode.SIDECAR)
+                .ownApplicationsOnly()
+                .descriptions(store);
+        try (ClusterModel first = sidecar.start()) {
+            join(first, "shop");
+            time.advance(Duration.ofMinutes(5));
+            assertThat(first.applications().orElseThrow().problems("shop")).isNotEmpty();
+        }
+        ClusterModel second = sidecar.start();
+        time.advance(Duration.ofSeconds(10));
+        return second.applications().orElseThrow().problems("shop");
+    }
+
+    @Test
+    void a_closed_model_diagnoses_no_more() {
+        join("shop");
+
+        model.close();
+        time.advance(Duration.ofMinutes(5));
+
+        assertThat(applications().problems("shop")).isEmpty();
+    }
+}

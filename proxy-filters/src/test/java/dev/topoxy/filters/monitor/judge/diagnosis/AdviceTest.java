@@ -1,0 +1,216 @@
+package dev.topoxy.filters.monitor.judge.diagnosis;
+
+import static dev.topoxy.filters.monitor.observe.activity.Activity.IDLE;
+import static dev.topoxy.filters.monitor.observe.activity.Activity.PROCESSING;
+import static dev.topoxy.filters.monitor.observe.activity.Activity.REBALANCING;
+import static dev.topoxy.filters.monitor.observe.activity.Activity.WAITING_FOR_BROKER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Blockage;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.observe.activity.Activity;
+import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
+import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
+import dev.topoxy.filters.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.filters.monitor.observe.traffic.Transactions;
+import dev.topoxy.filters.monitor.observe.traffic.Transactions.Abort;
+import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.ReportedMetrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that the same symptom gets the advice that its evidence allows. */
+class AdviceTest {
+
+    private static final Instant NOW = ReportedMetrics.NOW;
+    private static final Duration WAITED = Duration.ofMinutes(2);
+    private static final String CLIENT = "shop-0-StreamThread-1-consumer";
+
+    private final List<ThreadActivity> threads = new ArrayList<>();
+    private final List<StreamThread> reports = new ArrayList<>();
+    private GroupKind kind = GroupKind.STREAMS;
+
+    /** Adds a thread that has done one thing after the other in the last two minutes, each for the same time. */
+    private void thread(int number, Activity... activities) {
+        Duration each = WAITED.dividedBy(activities.length);
+        List<Span> spans = IntStream.range(0, activities.length)
+                .mapToObj(index -> {
+                    Instant from = NOW.minus(WAITED).plus(each.multipliedBy(index));
+                    return new Span(from, from.plus(each), activities[index], OptionalInt.of(2));
+                })
+                .toList();
+        threads.add(new ThreadActivity("shop-0", "StreamThread-" + number, Optional.of("m" + number), true, spans));
+    }
+
+    private Application.Builder shop() {
+        return Application.builder("shop", NOW)
+                .membership(new Membership(
+                        List.of(Member.builder("m1", CLIENT, "10.42.3.18", NOW).build()),
+                        List.of(),
+                        OptionalInt.empty(),
+                        Optional.of(Protocol.CLASSIC),
+                        Optional.of(kind),
+                        Optional.empty()))
+                .reported(Optional.of(new ApplicationMetrics(
+                        reports, List.of(), List.of(), List.of(), List.of(), List.of(), List.of())))
+                .activity(new GroupActivity(threads, List.of(), Optional.empty()));
+    }
+
+    private static PartitionOffsets.Builder partition(int number, PartitionState state) {
+        return PartitionOffsets.builder(new TopicPartition("payments", number), state)
+                .member(Optional.of("m1"))
+                .backlog(Optional.of(new Backlog(939, 1_000, 1_000, WAITED, WAITED, false)));
+    }
+
+    private String adviceFor(PartitionOffsets... partitions) {
+        List<Problem> problems =
+                LagDiagnosis.of(shop().offsets(Offsets.group(partitions)).build());
+        assertThat(problems).hasSize(1);
+        return problems.get(0).text();
+    }
+
+    private String behindIn(int partitions) {
+        return adviceFor(IntStream.range(0, partitions)
+                .mapToObj(number -> partition(number, PartitionState.BEHIND)
+                        .trend(Optional.of(new Trend(WAITED, 10, 2)))
+                        .build())
+                .toArray(PartitionOffsets[]::new));
+    }
+
+    private String blocked() {
+        return adviceFor(partition(0, PartitionState.BLOCKED)
+                .blockage(Optional.of(new Blockage(939, 1_000, WAITED)))
+                .build());
+    }
+
+    private String timedOut(int secondsAgo) {
+        Abort abort = new Abort("tx", "shop-0", NOW.minusSeconds(secondsAgo), 10_000, false);
+        GroupErrors errors = new GroupErrors(
+                List.of(),
+                List.of(),
+                new Transactions(0, Optional.empty(), List.of(abort), Map.of(), List.of()),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of());
+        return TransactionDiagnosis.of(shop().errors(errors).build()).get(0).text();
+    }
+
+    private void polled(int secondsAgo) {
+        reports.clear();
+        reports.add(new StreamThread(
+                "m1", CLIENT, NOW, Optional.empty(), OptionalDouble.empty(), OptionalDouble.of(secondsAgo)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WAITING_FOR_BROKER, waiting for broker 2",
+        "THROTTLED, quota of broker 2",
+        "RESTORING, restoring state",
+        "LOADING_GLOBAL_TABLE, loading a global table",
+        "REBALANCING, in rebalances",
+        "REFETCHING, the same records again"
+    })
+    void the_code_is_not_blamed_for_time_that_goes_elsewhere(Activity activity, String words) {
+        thread(1, activity, PROCESSING, activity, activity);
+
+        assertThat(List.of(behindIn(2), blocked(), timedOut(20)))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("StreamThread-1 of shop-0 has spent most of the time", words)
+                        .doesNotContainIgnoringCase("thread dump", "speed", "add threads", "raise the timeout"));
+    }
+
+    @Test
+    void a_silent_member_is_only_said_to_hang_if_it_has_not_waited_for_a_broker_meanwhile() {
+        thread(1, Activity.WAITING_FOR_BROKER);
+        thread(2, Activity.WAITING_FOR_BROKER, Activity.UNKNOWN, Activity.UNKNOWN);
+        Application shop = shop().build();
+
+        assertThat(Advice.forSilent(shop, "m1"::equals, NOW.minus(WAITED))).contains("waiting for broker 2");
+        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED))).contains("its process hangs");
+    }
+
+    @Test
+    void more_instances_are_advised_if_the_code_is_slow_and_they_would_get_work() {
+        thread(1, PROCESSING);
+
+        assertThat(behindIn(2)).endsWith("Speed up that code, or add threads or instances.");
+        assertThat(behindIn(1)).contains("more partitions").doesNotContain("add threads");
+    }
+
+    @Test
+    void an_idle_thread_is_not_called_slow() {
+        thread(1, IDLE, IDLE, PROCESSING);
+
+        assertThat(behindIn(2)).contains("its code is not slow").doesNotContain("add threads");
+    }
+
+    @Test
+    void no_cause_is_named_if_none_has_taken_most_of_the_time() {
+        assertThat(behindIn(2)).contains("cannot tell");
+
+        thread(1, PROCESSING, PROCESSING, WAITING_FOR_BROKER, REBALANCING, IDLE);
+
+        assertThat(behindIn(2)).contains("cannot tell");
+    }
+
+    @Test
+    void only_the_thread_that_is_behind_counts() {
+        thread(1, PROCESSING, PROCESSING, IDLE);
+        thread(2, WAITING_FOR_BROKER);
+
+        assertThat(behindIn(2)).contains("StreamThread-1 of shop-0", "Speed up");
+    }
+
+    @Test
+    void a_timeout_is_explained_by_the_busiest_thread_at_its_time() {
+        thread(1, IDLE);
+        thread(2, PROCESSING, PROCESSING, PROCESSING, PROCESSING, WAITING_FOR_BROKER, IDLE);
+
+        assertThat(timedOut(25)).contains("StreamThread-2 of shop-0", "waiting for broker 2");
+    }
+
+    @Test
+    void a_blocked_consumer_gets_the_causes_that_its_polls_leave() {
+        kind = GroupKind.CONSUMER;
+        thread(1, PROCESSING);
+        assertThat(blocked()).contains("It hangs, has paused these partitions, or keeps failing", "thread dump");
+        polled(90);
+        assertThat(blocked()).contains("thread dump");
+
+        polled(1);
+
+        assertThat(blocked()).contains("does not hang", "paused", "failing").doesNotContain("thread dump");
+    }
+
+    @Test
+    void a_stream_thread_that_polls_does_not_hang() {
+        assertThat(blocked()).contains("thread dump", "KafkaStreams.pause()");
+
+        polled(0);
+
+        assertThat(blocked()).contains("KafkaStreams.pause()").doesNotContain("thread dump");
+    }
+}

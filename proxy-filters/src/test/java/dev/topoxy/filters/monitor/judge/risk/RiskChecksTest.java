@@ -1,0 +1,387 @@
+package dev.topoxy.filters.monitor.judge.risk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.TopologyState;
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
+import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
+import dev.topoxy.filters.monitor.judge.risk.StubbedTopics.Batch;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.observe.activity.Activity;
+import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
+import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.filters.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.ManualClock;
+import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.topology.PartialTopology;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The limits of the rules and of their queries. {@code RisksIT} shows that the losses are real. */
+class RiskChecksTest {
+
+    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
+    private static final String COUNTS = "shop-counts-changelog";
+
+    private final StubbedTopics brokers = new StubbedTopics();
+    private final ManualClock time = new ManualClock();
+    private final ModelClock clock = Clocks.of(time, () -> NOW);
+    private ClientSettings clients = ClientSettings.NONE;
+    private RiskChecks checks = checks(Mode.GATEWAY, HeapShare.unlimited());
+
+    private RiskChecks checks(Mode mode, HeapShare share) {
+        return new RiskChecks("main", mode, brokers, any -> clients, share, Clocks.inline(clock));
+    }
+
+    private static Membership members(Protocol protocol, List<String> standbys) {
+        Member member = Member.builder("member", "client", "10.0.0.1", NOW)
+                .tasks(Optional.of(Tasks.ofIds(List.of("0_0"), standbys)))
+                .build();
+        return new Membership(
+                List.of(member),
+                List.of(),
+                OptionalInt.of(1),
+                Optional.of(protocol),
+                Optional.of(GroupKind.STREAMS),
+                Optional.empty());
+    }
+
+    private static Application.Builder classic(String name, String... changelogs) {
+        var topology = new PartialTopology(List.of(), List.of(changelogs), true, List.of(), List.of(), true);
+        return Application.builder(name, NOW)
+                .membership(members(Protocol.CLASSIC, List.of()))
+                .topology(new TopologyState(Optional.of(topology), NOW, Optional.empty(), Optional.empty(), List.of()));
+    }
+
+    private static Map<String, String> config(String text) {
+        return Arrays.stream(text.split(" +", -1))
+                .map(each -> each.split("=", -1))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    }
+
+    private void diagnose(Application application, int times) {
+        for (int i = 0; i < times; i++) {
+            checks.note(application);
+            checks.askBrokers();
+            time.advance(Application.INTERVAL.toMillis());
+        }
+    }
+
+    private RiskReport report(Application.Builder builder) {
+        diagnose(builder.build(), 2);
+        return checks.report(builder.build());
+    }
+
+    private List<Kind> kinds(Application.Builder builder) {
+        return report(builder).risks().stream().map(Risk::kind).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        counts                                   | cleanup.policy=compact retention.ms=1                    |                         | false
+        counts                                   | cleanup.policy=delete retention.ms=-1                    |                         | false
+        counts                                   | cleanup.policy=delete retention.ms=9223372036854775807   |                         | false
+        counts                                   | cleanup.policy=delete                                    | CHANGELOG_NOT_COMPACTED | false
+        counts                                   | cleanup.policy=delete retention.ms=-1 retention.bytes=9  | CHANGELOG_NOT_COMPACTED | false
+        KSTREAM-AGGREGATE-STATE-STORE-0000000003 | cleanup.policy=delete retention.ms=604800000             | CHANGELOG_NOT_COMPACTED | false
+        KSTREAM-JOINTHIS-0000000004-store        | cleanup.policy=delete retention.ms=86520000              |                         | false
+        KSTREAM-OUTEROTHER-0000000005-store      | cleanup.policy=delete retention.ms=86520000              |                         | false
+        paid-outer-other-join-store              | cleanup.policy=delete retention.ms=86520000              |                         | false
+        duplicates                               | cleanup.policy=delete retention.ms=86520000              |                         | true
+        windows                                  | cleanup.policy=compact,delete retention.ms=86520000      |                         | false
+        windows                                  | cleanup.policy=compact,delete                            |                         | true
+        windows                                  | cleanup.policy=compact,delete retention.bytes=1000       | CHANGELOG_EXPIRES       | false
+        """)
+    void a_changelog_of_an_unknown_kind_of_store_is_only_a_risk_if_it_fits_none(
+            String store, String actual, @Nullable Kind expected, boolean uncertain) {
+        String topic = "shop-" + store + "-changelog";
+        brokers.configs.put(topic, config(actual));
+
+        RiskReport report = report(classic("shop", topic));
+
+        assertThat(report.risks())
+                .extracting(Risk::kind)
+                .isEqualTo(Optional.ofNullable(expected).stream().toList());
+        assertThat(report.notChecked())
+                .extracting(NotChecked::cause)
+                .isEqualTo(uncertain ? List.of(Cause.UNCERTAIN) : List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        cleanup.policy=compact                              | cleanup.policy=compact,delete retention.ms=604800000 | CHANGELOG_EXPIRES
+        cleanup.policy=compact                              | cleanup.policy=delete retention.ms=604800000         | CHANGELOG_NOT_COMPACTED
+        cleanup.policy=compact,delete retention.ms=90000000 | cleanup.policy=compact,delete retention.ms=90000000  |
+        cleanup.policy=compact,delete retention.ms=90000000 | cleanup.policy=compact                               |
+        cleanup.policy=compact,delete retention.ms=90000000 | cleanup.policy=compact,delete retention.ms=86400000  | CHANGELOG_EXPIRES
+        cleanup.policy=compact,delete retention.ms=90000000 | cleanup.policy=delete retention.ms=90000000          |
+        cleanup.policy=delete retention.ms=90000000         | cleanup.policy=delete retention.ms=90000000          |
+        cleanup.policy=delete retention.ms=90000000         | cleanup.policy=delete retention.ms=1000              | CHANGELOG_EXPIRES
+        """)
+    void a_changelog_is_compared_with_what_its_store_has_asked_for(
+            String asked, String actual, @Nullable Kind expected) {
+        brokers.configs.put(COUNTS, config(actual));
+        brokers.requested.put("shop", new RequestedTopics(Map.of(COUNTS, CleanupPolicy.of(config(asked))), Set.of()));
+
+        RiskReport report = report(Application.builder("shop", NOW).membership(members(Protocol.STREAMS, List.of())));
+
+        assertThat(report.risks())
+                .extracting(Risk::kind)
+                .isEqualTo(Optional.ofNullable(expected).stream().toList());
+        assertThat(report.notChecked()).isEmpty();
+    }
+
+    @Test
+    void a_development_cluster_gets_no_list_about_replication() {
+        brokers.configs.put(COUNTS, config("cleanup.policy=compact min.insync.replicas=1"));
+        brokers.brokers = 2;
+        brokers.replicas = 1;
+        clients = ClientSettings.wroteWith(new ClientSettings.Acks(1, NOW));
+
+        assertThat(report(classic("shop", COUNTS))).isEqualTo(RiskReport.NONE);
+    }
+
+    @Test
+    void a_risk_outlasts_the_restart_of_a_broker() {
+        brokers.configs.put(COUNTS, config("cleanup.policy=compact min.insync.replicas=1"));
+        assertThat(kinds(classic("shop", COUNTS))).containsExactly(Kind.MIN_INSYNC_REPLICAS);
+
+        brokers.brokers = 2;
+        brokers.errors.put("settings", new TimeoutException());
+        time.advance(Duration.ofMinutes(10).toMillis());
+
+        assertThat(kinds(classic("shop", COUNTS))).containsExactly(Kind.MIN_INSYNC_REPLICAS);
+    }
+
+    @Test
+    void what_was_denied_is_listed_with_the_right_and_rarely_asked_again() {
+        brokers.errors.put("settings", new TopicAuthorizationException(""));
+        brokers.errors.put("sizes", new ClusterAuthorizationException(""));
+
+        diagnose(classic("shop", COUNTS).build(), 50);
+
+        assertThat(report(classic("shop", COUNTS)).notChecked())
+                .extracting(each -> each.right().orElseThrow())
+                .containsExactly("DESCRIBE_CONFIGS on the topic", "DESCRIBE on the cluster");
+        assertThat(brokers.asked).containsOnlyOnce(new Batch("settings", 1));
+    }
+
+    @Test
+    void nothing_is_called_fine_without_an_answer() {
+        Application shop = classic("shop", COUNTS).build();
+        assertThat(checks.report(shop).isPending()).isTrue();
+
+        brokers.whyUnavailable = Optional.of("No credentials.");
+
+        assertThat(RiskChecks.checkOnce(brokers, List.of(shop), clock).values())
+                .flatExtracting(RiskReport::notChecked)
+                .singleElement()
+                .satisfies(omitted -> {
+                    assertThat(omitted.reason()).isEqualTo("No credentials.");
+                    assertThat(omitted.kinds())
+                            .contains(Kind.CHANGELOG_NOT_COMPACTED, Kind.SINGLE_REPLICA, Kind.SLOW_FAILOVER);
+                });
+    }
+
+    @Test
+    void facts_that_do_not_fit_into_the_heap_are_not_checked() {
+        checks = checks(Mode.GATEWAY, new HeapShare("groups", 100_000, "Groups may be missing"));
+        String[] changelogs = IntStream.range(0, 100)
+                .mapToObj(i -> "shop-" + i + "-changelog")
+                .toArray(String[]::new);
+
+        assertThat(report(classic("shop", changelogs)).notChecked())
+                .extracting(NotChecked::cause)
+                .containsOnly(Cause.UNANSWERED);
+    }
+
+    /** The first unread record is this old, and ten days of records wait. */
+    private Application.Builder behind(String name, Duration age, int partitions) {
+        brokers.firstRecord = NOW.minus(age).minusSeconds(100);
+        return classic(name)
+                .offsets(Offsets.group(IntStream.range(0, partitions)
+                        .mapToObj(i -> Offsets.partition("in-" + name, i, 100, 864_000, NOW.minusSeconds(60), NOW))
+                        .toArray(PartitionOffsets[]::new)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"83,", "85, within 4 days", "150, within 21 h", "169, at any moment"})
+    void unread_records_are_at_risk_after_half_of_their_retention(int hours, @Nullable String when) {
+        assertThat(report(behind("shop", Duration.ofHours(hours), 1)).risks())
+                .extracting(Risk::title)
+                .isEqualTo(when == null ? List.of() : List.of("Unread records of in-shop can be deleted " + when));
+    }
+
+    @Test
+    void unread_records_of_a_compacted_topic_do_not_expire() {
+        brokers.configs.put("in-shop", config("cleanup.policy=compact"));
+
+        assertThat(kinds(behind("shop", Duration.ofDays(9), 1))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5, true", "1, true", "2, false"})
+    void an_application_that_catches_up_in_time_loses_nothing(double consumedPerSecond, boolean atRisk) {
+        Application.Builder shop = behind("shop", Duration.ofDays(5), 1);
+        PartitionOffsets known = shop.build().offsets().partitions().get(0);
+        shop.offsets(Offsets.group(PartitionOffsets.builder(known.name(), PartitionState.BEHIND)
+                .commit(known.commit())
+                .log(known.log())
+                .backlog(known.backlog())
+                .trend(Optional.of(new PartitionOffsets.Trend(Duration.ofHours(1), 1, consumedPerSecond)))
+                .build()));
+
+        assertThat(kinds(shop).contains(Kind.UNREAD_RECORDS_EXPIRE)).isEqualTo(atRisk);
+    }
+
+    @Test
+    void a_large_store_is_a_risk_unless_it_has_standbys() {
+        brokers.configs.put(COUNTS, config("cleanup.policy=compact"));
+        brokers.bytes.put(new TopicPartition(COUNTS, 0), 60_000_000_000L);
+
+        assertThat(report(classic("shop", COUNTS)).risks())
+                .extracting(Risk::title)
+                .containsExactly("A failover would take about 20 min");
+        assertThat(kinds(classic("shop", COUNTS).membership(members(Protocol.CLASSIC, List.of("0_1")))))
+                .isEmpty();
+    }
+
+    @Test
+    void topics_that_may_belong_to_a_longer_id_are_never_called_unused() {
+        String generated = "shop-KSTREAM-AGGREGATE-STATE-STORE-0000000003-repartition";
+        List.of(
+                        COUNTS,
+                        generated,
+                        "shop-old-changelog",
+                        "shop-eu-old-changelog",
+                        "shop-eu-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog",
+                        "shops-old-changelog",
+                        "shop-out")
+                .forEach(topic -> brokers.configs.put(topic, config("cleanup.policy=compact")));
+
+        assertThat(report(classic("shop", COUNTS)).risks())
+                .flatExtracting(Risk::topics)
+                .containsExactly(generated, "shop-old-changelog");
+    }
+
+    @Test
+    void no_command_deletes_other_topics_or_comes_from_a_store() {
+        brokers.configs.put("a.b-old-changelog", Map.of());
+        assertThat(report(classic("a.b")).risks())
+                .extracting(Risk::command)
+                .containsExactly(ShellCommand.DESCRIBE_TOPIC.with("a.b-old-changelog"));
+
+        assertThat(ShellCommand.CONFIGURE_TOPIC.with("orders", "retention.ms=1"))
+                .isPresent()
+                .flatMap(ShellCommand::rebuild)
+                .isEmpty();
+    }
+
+    @Test
+    void the_name_of_a_group_stays_text() {
+        String name = "x'; rm -rf $HOME\n";
+        Membership empty = members(Protocol.CLASSIC, List.of()).withoutMembers();
+
+        assertThat(report(behind(name, Duration.ZERO, 0)
+                                .membership(empty)
+                                .offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW))))
+                        .risks())
+                .singleElement()
+                .satisfies(risk -> {
+                    assertThat(risk.title()).isEqualTo("The committed offsets expire within 7 days");
+                    assertThat(risk.command().orElseThrow()).endsWith("--group 'x'\\''; rm -rf $HOME?'");
+                });
+    }
+
+    @Test
+    void a_group_whose_members_cannot_reach_their_broker_is_not_told_to_start() {
+        Application.Builder shop = behind("shop", Duration.ZERO, 0)
+                .membership(members(Protocol.CLASSIC, List.of()).withoutMembers())
+                .offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW)));
+        assertThat(kinds(shop)).containsExactly(Kind.OFFSETS_EXPIRE);
+
+        var outage = new Span(NOW.minusSeconds(80), NOW, Activity.WAITING_FOR_BROKER, OptionalInt.of(1));
+        assertThat(kinds(shop.activity(new GroupActivity(List.of(), List.of(), Optional.of(outage)))))
+                .isEmpty();
+    }
+
+    @Test
+    void a_sidecar_never_lists_the_whole_cluster_and_asks_little() {
+        checks = checks(Mode.SIDECAR, HeapShare.unlimited());
+
+        diagnose(classic("shop", COUNTS).build(), 120);
+
+        assertThat(brokers.asked)
+                .extracting(Batch::subject)
+                .containsOnly("brokers", "settings", "replicas")
+                .hasSizeLessThan(15);
+    }
+
+    @Test
+    void the_number_of_batches_does_not_grow_with_the_applications() {
+        List<Application> all = IntStream.range(0, 500)
+                .mapToObj(i -> behind("app" + i, Duration.ofHours(1), 40)
+                        .topology(classic("", "app" + i + "-counts-changelog")
+                                .build()
+                                .topology())
+                        .build())
+                .toList();
+
+        assertThat(RiskChecks.checkOnce(brokers, all, clock).values())
+                .hasSize(500)
+                .allMatch(report -> report.losesData() && report.notChecked().isEmpty());
+        assertThat(brokers.asked)
+                .containsExactlyInAnyOrder(
+                        new Batch("brokers", 1),
+                        new Batch("settings", 1_000),
+                        new Batch("replicas", 500),
+                        new Batch("ages", 20_000),
+                        new Batch("names", 1),
+                        new Batch("sizes", 1));
+    }
+
+    @Test
+    void the_latest_setting_of_a_client_counts_whichever_proxy_has_seen_it() {
+        ClientSettings before = ClientSettings.wroteWith(new ClientSettings.Acks(1, NOW))
+                .and(ClientSettings.readUncommitted("in", NOW));
+        ClientSettings after = ClientSettings.wroteWith(new ClientSettings.Acks(-1, NOW.plusSeconds(1)))
+                .and(ClientSettings.readCommitted(NOW.plusSeconds(1)));
+        clients = before;
+        Application.Builder shop = classic("shop").offsets(Offsets.group(Offsets.partition("in", 0, 1, 1, NOW, NOW)));
+        assertThat(kinds(shop)).containsExactly(Kind.WEAK_ACKS, Kind.READS_UNCOMMITTED);
+
+        clients = after.and(before);
+
+        assertThat(clients).isEqualTo(before.and(after).and(after));
+        assertThat(kinds(shop)).isEmpty();
+    }
+}
