@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** All accepted differences from a native broker, with their reasons. */
+/** All accepted differences from a native broker, with their reasons. The manual lists the reasons. */
 final class KnownDifferences {
 
     /**
@@ -80,7 +80,7 @@ final class KnownDifferences {
                     ANY),
             Known.of(
                     "The broker returns no members to a user who may push but not describe. The proxy then only accepts"
-                            + " members with a successful heartbeat on the same connection, and this member has none.",
+                            + " members with a successful heartbeat on the same connection.",
                     "access-of-a-reader-(denied-to-describe|without-topics)",
                     "/(02|03|04|10) (StreamsGroupTopologyDescriptionUpdate|pushed|StreamsGroupDescribe).*",
                     ANY,
@@ -92,19 +92,19 @@ final class KnownDifferences {
                     "0|null",
                     "135|\".*420074 bytes.*358400 bytes.*\""),
             Known.of(
-                    "Kafka 4.4 has no timeout for plugins. The proxy returns an error after its timeout.",
+                    "Kafka 4.4 has no timeout for plugins. The proxy fails a push after its timeout.",
                     "plugin-never-answers",
                     "/02 StreamsGroupTopologyDescriptionUpdate v0",
                     "\"no response\"",
                     ".*\"errorCode\":135,.*did not respond within 6000 ms.*"),
             Known.of(
-                    "Kafka 4.4 has no timeout for plugins. The proxy returns the status ERROR after its timeout.",
+                    "If a plugin does not return a description in time, the proxy returns the status ERROR.",
                     "plugin-never-answers-a-look",
                     "/03 StreamsGroupDescribe v1",
                     "\"no response\"",
                     ".*\"topologyDescriptionStatus\":2,.*"),
             Known.of(
-                    "The proxy offers other APIs in the versions that the older broker supports.",
+                    "An older broker limits the versions of all other APIs.",
                     "wire-api-versions-v4",
                     "/01 ApiVersions v4/(?!StreamsGroup).*",
                     ANY,
@@ -122,13 +122,17 @@ final class KnownDifferences {
                     "\"sticky\"",
                     "null"),
             Known.of(
-                    "Only a 4.4 broker increases the assignment epoch when a group becomes empty.",
+                    "An older broker does not increase the assignment epoch when a group becomes empty.",
                     ANY,
                     ".* StreamsGroupDescribe v./groups/[0-9]+/assignmentEpoch",
                     "3",
                     "2"));
 
     private final Set<Known> used = ConcurrentHashMap.newKeySet();
+
+    static List<String> reasons() {
+        return ALL.stream().map(Known::reason).distinct().toList();
+    }
 
     boolean accept(Difference difference) {
         for (Known known : ALL) {

@@ -85,6 +85,7 @@ class CommandsIT {
             mkdir orders tls
             cp -Rp "$DISTRIBUTION" topoxy
             ln -s ../topoxy/bin/topoxy bin
+            ln -s topoxy/lib lib
             cp -r "$ROOT/examples" .
             openssl x509 -in "$KEY" | tee ca.pem > tls/tls.crt
             openssl pkey -in "$KEY" | tee old.key > tls/tls.key
@@ -136,7 +137,7 @@ class CommandsIT {
         assertThat(shell.run("topoxy-*/bin/topoxy --version"))
                 .startsWith("topoxy ")
                 .contains(" (commit " + commit.strip() + ")");
-        assertThat(shell.run("jar --list --file topoxy/plugins/announcing.jar")).contains("AnnouncingPlugin.class");
+        assertThat(shell.run("jar --list --file plugins/announcing.jar")).contains("AnnouncingPlugin.class");
     }
 
     @Test

@@ -39,6 +39,7 @@ public enum ExampleKind {
     QUARKUS("properties|java", "%prod\\.kafka\\..*", ".*new OrdersTopology.*"),
 
     // CommandsIT
+    FIRST_DESCRIPTION("sh", ".*\\$KAFKA_HOME.*"),
     INSTALLATION("sh", "(tar|cd|javac|mkdir|jar|openssl|source) .*"),
     CONFIGURATION_CHECK("sh", "bin/topoxy (check .*|.* --check)"),
     AUDIT("sh", "bin/topoxy audit .*"),

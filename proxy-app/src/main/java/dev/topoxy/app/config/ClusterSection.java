@@ -92,7 +92,8 @@ final class ClusterSection {
             ALLOWED_CHANGES,
             "reject",
             "Changed topologies that may be deployed under the same application id with `group.protocol=streams`."
-                    + " `reject`: none, as with Kafka alone. `allow-safe`: those that keep all state and skip no records."
+                    + " `reject`: only those with the same topics, unreviewed, as with Kafka alone."
+                    + " `allow-safe`: those that keep all state and skip no records."
                     + " `allow`: all that can run. See [deploying.md](deploying.md).");
     private static final ConfigKey<Map<String, TopologyChanges>> CHANGES_GROUPS = ConfigKey.optional(
             TopologyChangeSettings.CHANGES_NAME + ".groups",

@@ -55,8 +55,7 @@ final class ConfigReference {
     /** The whole document. */
     static String markdown() {
         String options = Arrays.stream(CommandLineSetting.values())
-                .map(setting -> "| `" + setting.option() + "` | `"
-                        + setting.key().name() + "` of `" + setting.section().path() + "` |")
+                .map(ConfigReference::row)
                 .collect(Collectors.joining("\n"));
         return HEAD.formatted(options)
                 + ProxySection.SECTION.all().map(ConfigReference::section).collect(Collectors.joining());
@@ -70,6 +69,12 @@ final class ConfigReference {
                 + section.sections().stream()
                         .map(inner -> "| `" + section.nameOf(inner) + "` | section | | " + inner.help() + " |\n")
                         .collect(Collectors.joining());
+    }
+
+    private static String row(CommandLineSetting setting) {
+        String section = setting.section().path();
+        return "| `%s` | `%s`%s |"
+                .formatted(setting.option(), setting.key().name(), section.isEmpty() ? "" : " of `" + section + "`");
     }
 
     private static String row(ConfigKey<?> key) {
