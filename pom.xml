@@ -6,7 +6,7 @@
 
     <groupId>dev.topoxy</groupId>
     <artifactId>topoxy</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <packaging>pom</packaging>
     <name>Topoxy</name>
     <description>A Kafka proxy that gives any cluster KIP-1331 topology descriptions</description>
@@ -26,6 +26,9 @@
     </modules>
 
     <properties>
+        <!-- The version of the program, the archive and the image. docs/generate copies it to the chart. -->
+        <revision>0.2.0</revision>
+
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-29T00:00:00Z</project.build.outputTimestamp>
@@ -431,6 +434,24 @@
                         <arg>-Werror</arg>
                     </compilerArgs>
                 </configuration>
+            </plugin>
+            <plugin>
+                <!-- Without it, Maven 3 installs POMs whose version is the name of a property. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+                <version>1.6.0</version>
+                <executions>
+                    <execution>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>flatten</goal>
+                        </goals>
+                        <configuration>
+                            <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                            <updatePomFile>true</updatePomFile>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>

@@ -6,7 +6,7 @@
     <parent>
         <groupId>dev.topoxy</groupId>
         <artifactId>topoxy</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
     <artifactId>proxy-app</artifactId>
     <name>Topoxy :: app</name>
@@ -168,6 +168,35 @@
             </resource>
         </resources>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-clean-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- bin/topoxy would also load the jars that the build of another version has left. -->
+                        <id>old-distribution</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>clean</goal>
+                        </goals>
+                        <configuration>
+                            <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                            <filesets>
+                                <fileset>
+                                    <directory>${project.build.directory}</directory>
+                                    <includes>
+                                        <include>topoxy/lib/**</include>
+                                        <include>topoxy-*.tar.gz</include>
+                                    </includes>
+                                    <excludes>
+                                        <exclude>topoxy-${project.version}.tar.gz</exclude>
+                                    </excludes>
+                                </fileset>
+                            </filesets>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>io.github.git-commit-id</groupId>
                 <artifactId>git-commit-id-maven-plugin</artifactId>

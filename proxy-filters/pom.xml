@@ -6,7 +6,7 @@
     <parent>
         <groupId>dev.topoxy</groupId>
         <artifactId>topoxy</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
     <artifactId>proxy-filters</artifactId>
     <name>Topoxy :: filters</name>

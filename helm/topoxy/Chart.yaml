@@ -2,7 +2,7 @@ apiVersion: v2
 name: topoxy
 description: A Kafka proxy that shows what your Kafka Streams applications are doing
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.2.0
+appVersion: 0.2.0
 kubeVersion: ">=1.25.0-0"
 keywords: [kafka, kafka-streams, proxy, kip-1331]
