@@ -38,17 +38,30 @@
         <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
+        <test.long.jit.args>${test.jit.args}</test.long.jit.args>
+        <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -Dtest.fork=${surefire.forkNumber}</test.unit.args>
         <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
         <test.long.forks>3</test.long.forks>
+        <!-- For each method of a unit test, each method of an integration test, and each JVM. -->
+        <test.timeout>5m</test.timeout>
+        <test.integration.timeout>15m</test.integration.timeout>
+        <test.fork.timeout.seconds>1200</test.fork.timeout.seconds>
+        <!-- The integration tests that prove the main job. The others run with -P all-tests. -->
+        <test.integration>ConformanceIT,MainJobIT,MaxBytesIT,CrashIT</test.integration>
+        <surefire.printSummary>false</surefire.printSummary>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
         <!-- Fuzz targets find leaks with a separate allocator that counts buffers exactly. -->
         <fuzz.jvm.args>-Dio.netty.leakDetection.level=disabled -Xmx1g</fuzz.jvm.args>
-        <fuzz.targets>*FuzzTest</fuzz.targets>
+        <!-- Unit tests repeat the saved inputs of all targets. -P all-tests also tries new inputs on these. -->
+        <fuzz.targets>FrameDecoderFuzzTest,MessagesFuzzTest,DescriptionCodecFuzzTest,PushedMetricsReaderFuzzTest</fuzz.targets>
+        <skipTests>false</skipTests>
         <skipITs>false</skipITs>
         <!-- Tags of tests that only run with -P all-tests. Read by Surefire and Failsafe. -->
         <excludedGroups>long,exclusive</excludedGroups>
 
         <test.sources>src/test/java</test.sources>
+        <test.reporting>${maven.multiModuleProjectDirectory}/proxy-core/src/reporting</test.reporting>
 
         <netty.version>4.2.21.Final</netty.version>
         <kafka.version>4.4.0</kafka.version>
@@ -304,6 +317,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
@@ -377,6 +395,11 @@
                     <version>9.2.0</version>
                 </plugin>
                 <plugin>
+                    <groupId>org.codehaus.mojo</groupId>
+                    <artifactId>exec-maven-plugin</artifactId>
+                    <version>3.5.0</version>
+                </plugin>
+                <plugin>
                     <groupId>org.cyclonedx</groupId>
                     <artifactId>cyclonedx-maven-plugin</artifactId>
                     <version>2.9.3</version>
@@ -392,11 +415,15 @@
                     <version>3.5.4</version>
                     <configuration>
                         <forkCount>${test.forks}</forkCount>
-                        <argLine>${test.jvm.args} ${test.jit.args} -Dtest.fork=${surefire.forkNumber}</argLine>
+                        <argLine>${test.unit.args} ${test.jit.args}</argLine>
+                        <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
                         <trimStackTrace>false</trimStackTrace>
+                        <enableOutErrElements>false</enableOutErrElements>
                         <systemPropertyVariables>
                             <!-- Unit tests only repeat saved inputs, which needs no instrumented classes. -->
                             <jazzer.hooks>false</jazzer.hooks>
+                            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+                            <test.log>surefire-reports/CLASS-output.txt</test.log>
                         </systemPropertyVariables>
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
@@ -411,7 +438,9 @@
                     <configuration>
                         <forkCount>${test.forks}</forkCount>
                         <argLine>${test.jvm.args} ${test.jit.args}</argLine>
+                        <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
                         <trimStackTrace>false</trimStackTrace>
+                        <enableOutErrElements>false</enableOutErrElements>
                         <environmentVariables>
                             <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
                             <TOPOXY_ADMIN_LISTEN>none</TOPOXY_ADMIN_LISTEN>
@@ -434,6 +463,57 @@
                         <arg>-Werror</arg>
                     </compilerArgs>
                 </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <version>3.6.0</version>
+                <executions>
+                    <execution>
+                        <!-- The tests of all modules report their failures in the same way. -->
+                        <id>reporting</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                            <goal>add-test-resource</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>${test.reporting}/java</source>
+                            </sources>
+                            <resources>
+                                <resource>
+                                    <directory>${test.reporting}/resources</directory>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-clean-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- The summary must only count the tests of this run. -->
+                        <id>old-reports</id>
+                        <phase>process-test-classes</phase>
+                        <goals>
+                            <goal>clean</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipTests}</skip>
+                            <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                            <filesets>
+                                <fileset>
+                                    <directory>${project.build.directory}</directory>
+                                    <includes>
+                                        <include>*-reports/*</include>
+                                    </includes>
+                                </fileset>
+                            </filesets>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <!-- Without it, Maven 3 installs POMs whose version is the name of a property. -->
@@ -463,6 +543,7 @@
                             <include>src/main/java/**/*.java</include>
                             <include>src/test/java/**/*.java</include>
                             <include>src/tools/java/**/*.java</include>
+                            <include>src/reporting/java/**/*.java</include>
                         </includes>
                         <palantirJavaFormat>
                             <version>${palantir.version}</version>
@@ -544,10 +625,15 @@
         </profile>
         <profile>
             <!--
-                Adds the long and the exclusive tests, and fuzzes each target briefly. Each kind has its own execution,
-                so all other tests run exactly as they do without this profile.
+                Adds the other integration tests, the long and the exclusive tests, and brief fuzzing. Each tag has its
+                own execution, so tests without one run in the same kind of JVM as they do without this profile.
             -->
             <id>all-tests</id>
+            <properties>
+                <test.integration>*IT</test.integration>
+                <test.fork.timeout.seconds>3600</test.fork.timeout.seconds>
+                <surefire.printSummary>true</surefire.printSummary>
+            </properties>
             <build>
                 <pluginManagement>
                     <plugins>
@@ -564,6 +650,10 @@
                                         <groups>long</groups>
                                         <excludedGroups>exclusive</excludedGroups>
                                         <reportNameSuffix>long</reportNameSuffix>
+                                        <argLine>${test.unit.args} ${test.long.jit.args}</argLine>
+                                        <systemPropertyVariables>
+                                            <test.log>surefire-reports/CLASS-long-output.txt</test.log>
+                                        </systemPropertyVariables>
                                     </configuration>
                                 </execution>
                                 <execution>
@@ -588,6 +678,7 @@
                                             <!-- The time limit of a target applies to each input. The fuzzer enforces it. -->
                                             <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
                                             <jazzer.instrument>dev.topoxy.**</jazzer.instrument>
+                                            <test.log>surefire-reports/CLASS-fuzz-output.txt</test.log>
                                         </systemPropertyVariables>
                                     </configuration>
                                 </execution>
@@ -600,6 +691,10 @@
         <profile>
             <!-- Runs only the comparison with a native broker. -->
             <id>conformance</id>
+            <properties>
+                <test.integration>ConformanceIT</test.integration>
+                <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+            </properties>
             <build>
                 <pluginManagement>
                     <plugins>
@@ -612,6 +707,47 @@
                         </plugin>
                     </plugins>
                 </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- Builds only the unpacked program. Unlike a skipped plugin, one without a phase is not downloaded. -->
+            <id>demo</id>
+            <properties>
+                <skipTests>true</skipTests>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-resources-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-testResources</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-testCompile</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-test</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <profile>

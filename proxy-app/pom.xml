@@ -116,11 +116,6 @@
             </exclusions>
         </dependency>
         <dependency>
-            <groupId>org.junit.platform</groupId>
-            <artifactId>junit-platform-launcher</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>org.testcontainers</groupId>
             <artifactId>testcontainers</artifactId>
             <scope>test</scope>
@@ -230,7 +225,6 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
-                <version>3.6.0</version>
                 <executions>
                     <execution>
                         <!-- The demo, benchmark, soak, chaos and screenshots are built on the test kit. -->
@@ -416,6 +410,9 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
+                    <includes>
+                        <include>${test.integration}</include>
+                    </includes>
                     <!-- The tests in one JVM share brokers. -->
                     <reuseForks>true</reuseForks>
                     <!-- The same order on every machine. The slowest classes, those of deploy, start early. -->
@@ -424,6 +421,8 @@
                         <topoxy.distribution>${project.build.directory}/topoxy</topoxy.distribution>
                         <logback.configurationFile>logback-test.xml</logback.configurationFile>
                         <maven.home>${maven.home}</maven.home>
+                        <junit.jupiter.execution.timeout.default>${test.integration.timeout}</junit.jupiter.execution.timeout.default>
+                        <test.log>failsafe-reports/CLASS-output.txt</test.log>
                         <!-- The prefixes turn the values into strings. Failsafe ignores properties of other types. -->
                         <testkit.maven.offline>offline:${settings.offline}</testkit.maven.offline>
                         <testkit.maven.settings>file:${session.request.userSettingsFile}</testkit.maven.settings>
@@ -467,6 +466,9 @@
                                     <groups>long</groups>
                                     <excludedGroups>exclusive</excludedGroups>
                                     <reportNameSuffix>long</reportNameSuffix>
+                                    <systemPropertyVariables>
+                                        <test.log>failsafe-reports/CLASS-long-output.txt</test.log>
+                                    </systemPropertyVariables>
                                     <forkCount>${test.long.forks}</forkCount>
                                     <environmentVariables>
                                         <TOPOXY_JVM_OPTS>${test.jit.args}</TOPOXY_JVM_OPTS>
@@ -483,6 +485,9 @@
                                     <!-- An empty value would be replaced by the property of this name. -->
                                     <excludedGroups>none()</excludedGroups>
                                     <reportNameSuffix>exclusive</reportNameSuffix>
+                                    <systemPropertyVariables>
+                                        <test.log>failsafe-reports/CLASS-exclusive-output.txt</test.log>
+                                    </systemPropertyVariables>
                                     <!-- These tests and their proxies need the whole machine and both compilers. -->
                                     <forkCount>1</forkCount>
                                     <argLine>${test.jvm.args}</argLine>
@@ -494,18 +499,38 @@
             </build>
         </profile>
         <profile>
-            <!-- Runs only the comparison with a native broker. -->
-            <id>conformance</id>
+            <id>demo</id>
             <build>
                 <plugins>
                     <plugin>
+                        <groupId>org.cyclonedx</groupId>
+                        <artifactId>cyclonedx-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>sbom</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>license-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>licences</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <configuration>
-                            <includes>
-                                <include>**/ConformanceIT.java</include>
-                            </includes>
-                        </configuration>
+                        <artifactId>maven-assembly-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>tar</id>
+                                <phase>none</phase>
+                            </execution>
+                        </executions>
                     </plugin>
                 </plugins>
             </build>
@@ -523,7 +548,6 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
-                        <version>3.5.0</version>
                         <executions>
                             <execution>
                                 <id>share-classes</id>

@@ -11,6 +11,11 @@
     <artifactId>proxy-filters</artifactId>
     <name>Topoxy :: filters</name>
 
+    <properties>
+        <!-- The replays and simulations compute for minutes, so the optimizing compiler pays off. -->
+        <test.long.jit.args>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500</test.long.jit.args>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.topoxy</groupId>

@@ -37,3 +37,12 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
       - run: JAVA_25_HOME="$JAVA_HOME" .ci/run
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: reports
+          retention-days: 14
+          path: |
+            */target/*-reports
+            proxy-app/target/*/*.log
+            target/*.log

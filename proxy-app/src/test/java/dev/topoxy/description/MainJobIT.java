@@ -2,26 +2,38 @@ package dev.topoxy.description;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.CheckedProxy;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.SharedBrokers;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests the main use case: describing a topology through the proxy on a broker without native support. */
 class MainJobIT {
 
-    @ParameterizedTest
-    @ValueSource(strings = {KafkaArtifacts.V4_3, KafkaArtifacts.V4_2})
-    void an_older_broker_with_the_proxy_returns_the_same_topology_as_a_native_broker(String version) {
+    @Test
+    void an_older_broker_with_the_proxy_returns_the_same_topology_as_a_native_broker() {
+        assertSameTopology(KafkaArtifacts.V4_3);
+    }
+
+    @Tag("long")
+    @Test
+    void the_same_holds_for_the_oldest_broker_with_the_streams_protocol() {
+        assertSameTopology(KafkaArtifacts.V4_2);
+    }
+
+    private static void assertSameTopology(String version) {
         KafkaCluster cluster = SharedBrokers.of(version);
 
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "main-job-" + version)) {
             String printed = NativeTopology.printed(cluster, proxy.bootstrap(), NativeTopology.APPLICATION);
 
-            assertThat(printed).isEqualTo(NativeTopology.text());
+            assertThat(printed)
+                    .isEqualTo(NativeTopology.text())
+                    .contains("golden-orders", "totals-sink", Topologies.TOTALS_STORE);
         }
     }
 }
