@@ -25,7 +25,7 @@ public enum ExampleKind {
     /** Run by {@code docker/check-docs}. */
     DOCKER("sh", "docker[ /].*"),
     /** Parsed by OptionsTest. A run needs an idle machine. */
-    BENCHMARK("sh", "proxy-app/bench .*"),
+    BENCHMARK("sh", "scripts/bench .*"),
 
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),

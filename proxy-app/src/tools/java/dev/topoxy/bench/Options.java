@@ -39,7 +39,7 @@ record Options(
         Path out) {
 
     static final String USAGE = """
-        usage: proxy-app/bench [OPTIONS]
+        usage: scripts/bench [OPTIONS]
           --rounds N            number of rounds after the warm-up (default: 5)
           --warm-up N           least number of runs that warm up a proxy (default: until it stops improving)
           --gb X                payload of each throughput run in 10^9 bytes (default: 1)

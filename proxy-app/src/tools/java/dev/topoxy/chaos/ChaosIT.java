@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the guarantees for producers, transactions and Streams while brokers, proxies and links fail. The clients use
- * two proxies. {@code proxy-app/chaos} runs the test for a longer time.
+ * two proxies. {@code scripts/chaos} runs the test for a longer time.
  */
 @Tag("exclusive")
 class ChaosIT {

@@ -1,4 +1,4 @@
-/** Random failures of brokers, proxies and links under load. Run them with {@code proxy-app/chaos}. */
+/** Random failures of brokers, proxies and links under load. Run them with {@code scripts/chaos}. */
 @NullMarked
 package dev.topoxy.chaos;
 

@@ -13,7 +13,7 @@ import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 
-/** The long {@link Siege} of {@code proxy-app/soak}. Unlike the tests, it fails if the attacks slow down clients. */
+/** The long {@link Siege} of {@code scripts/soak}. Unlike the tests, it fails if the attacks slow down clients. */
 public final class Soak {
 
     /** The factor by which attacks may raise the median and the 99th percentile of a normal client's latency. */
@@ -63,7 +63,7 @@ public final class Soak {
         try {
             return new Soak(new DefaultParser().parse(OPTIONS, args));
         } catch (ParseException | IllegalArgumentException e) {
-            System.err.println("soak: " + e.getMessage() + ". See proxy-app/soak --help.");
+            System.err.println("soak: " + e.getMessage() + ". See scripts/soak --help.");
             System.exit(2);
             throw new AssertionError(e);
         }

@@ -1,4 +1,4 @@
-/** Recorded traffic of real applications and brokers, and its files. {@code proxy-app/record} writes them. */
+/** Recorded traffic of real applications and brokers, and its files. {@code scripts/record} writes them. */
 @NullMarked
 package dev.topoxy.filters.recording;
 
