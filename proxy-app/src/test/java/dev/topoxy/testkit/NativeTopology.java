@@ -59,19 +59,6 @@ public final class NativeTopology {
                 Map.of("bootstrap.servers", bootstrap), group, StreamsGroupTopologyDescriptionStatus.AVAILABLE);
     }
 
-    /** Waits until the group's topology description contains a node with that name. */
-    public static void awaitNode(String bootstrap, String group, String node) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-            Awaitility.await("node " + node + " in the topology of " + group)
-                    .atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> describe(admin, group).topologyDescription().stream()
-                            .flatMap(description -> description.subtopologies().stream())
-                            .flatMap(subtopology -> subtopology.nodes().stream())
-                            .anyMatch(each -> each.name().equals(node)));
-        }
-    }
-
     /** Waits until a client with these settings sees the given status of the group's topology description. */
     public static StreamsGroupDescription awaitStatus(
             Map<String, ?> clientSettings, String group, StreamsGroupTopologyDescriptionStatus status) {

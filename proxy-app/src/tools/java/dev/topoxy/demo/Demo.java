@@ -5,7 +5,6 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.KafkaTools;
-import dev.topoxy.testkit.NativeTopology;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
@@ -18,9 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 
 /**
- * Runs the Streams applications of {@code examples/shop} behind Topoxy: one crashes, one is healthy, and one is too
- * slow. Then it offers to deploy a new version of the slow one, and waits for Ctrl-C. With {@code --exit}, it deploys
- * the new version and ends. With {@code --dev}, you can debug the proxy and change the web page.
+ * Runs the Streams applications of {@code examples/shop} behind Topoxy. It first reads the topology of one back. That one
+ * is too slow, another crashes, and the third is healthy. Then it offers to deploy a new version of the slow one, and
+ * waits for Ctrl-C. With {@code --exit}, it deploys the new version and ends. With {@code --dev}, you can debug the proxy
+ * and change the web page.
  */
 final class Demo {
 
@@ -62,11 +62,13 @@ final class Demo {
     }
 
     private void run() throws InterruptedException, IOException {
-        say("Downloading Kafka, if necessary ...");
+        say("Downloading a Kafka broker and Kafka's tools, if necessary ...");
         KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3);
+        KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_4);
+        say("Downloading Kafka Streams, if necessary ...");
         KafkaArtifacts.streamsClassPath(KafkaArtifacts.V3_9);
         KafkaArtifacts.streamsClassPath(KafkaArtifacts.V4_4);
-        say("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker ...");
+        say("Starting a Kafka " + KafkaArtifacts.V4_3 + " broker, which lacks KIP-1331 (topology descriptions) ...");
         try (KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3)) {
             String listen = "127.0.0.1:" + FreePorts.preferred(LISTEN, ProxyProcess.PORTS);
             String admin = "127.0.0.1:" + FreePorts.preferred(ADMIN, 1);
@@ -114,30 +116,52 @@ final class Demo {
     }
 
     private void showApplications(String bootstrap, DemoApi api) throws InterruptedException, IOException {
-        say("Starting three applications with bootstrap.servers=" + bootstrap + " ...");
-        // The customers create the topics. The application that crashes starts alone, so that it does not take long.
+        say("Starting the application \"" + SHOP + "\" with bootstrap.servers=" + bootstrap + " ...");
+        // The customers create the topics.
         try (ChildJvm customers = awaitLine(example(KafkaArtifacts.V4_4, bootstrap, "Customers"), "Sending orders.");
-                ChildJvm invoices =
-                        awaitLine(example(KafkaArtifacts.V3_9, bootstrap, "Invoices"), "invoices: RUNNING");
-                ChildJvm dashboard = example(KafkaArtifacts.V4_4, bootstrap, "Dashboard");
                 ChildJvm shop = example(KafkaArtifacts.V4_4, bootstrap, "Shop", "1")) {
-            showFailure(api);
-            awaitLine(dashboard, "dashboard: RUNNING");
-            api.awaitHealthy("dashboard");
-            say("\"dashboard\" is healthy.");
             awaitLine(shop, "shop, version 1: RUNNING");
-            NativeTopology.awaitAvailable(bootstrap, SHOP);
-            showLag(api);
-            if (exit) {
-                say(new KafkaTools(KafkaArtifacts.V4_4)
-                        .describeTopology(bootstrap, SHOP)
-                        .outOrThrow());
-            } else {
-                say("Press Enter to deploy version 2 of the shop, which has a different topology.");
-                awaitEnter();
+            showTopology(bootstrap, api);
+            say("Starting two more applications ...");
+            // The application that crashes starts alone, so that it does not take long.
+            try (ChildJvm invoices =
+                            awaitLine(example(KafkaArtifacts.V3_9, bootstrap, "Invoices"), "invoices: RUNNING");
+                    ChildJvm dashboard = example(KafkaArtifacts.V4_4, bootstrap, "Dashboard")) {
+                showFailure(api);
+                awaitLine(dashboard, "dashboard: RUNNING");
+                api.awaitHealthy("dashboard");
+                say("\"dashboard\" is healthy.");
+                showLag(api);
+                if (!exit) {
+                    say("Press Enter to deploy version 2 of the shop, which has a different topology.");
+                    awaitEnter();
+                }
+                deploy(bootstrap, shop);
             }
-            deploy(bootstrap, shop);
         }
+    }
+
+    private static void showTopology(String bootstrap, DemoApi api) {
+        say("It pushes its topology, and Kafka's own tool reads it back:");
+        say("");
+        say("$ kafka-streams-groups.sh --bootstrap-server " + bootstrap + " --describe --topology --group " + SHOP);
+        say(awaitTopology(bootstrap, "check-payment").stripTrailing());
+        say("");
+        say("The broker cannot do that, so Topoxy has answered both. For a drawing, open " + api.page(SHOP));
+        say("");
+    }
+
+    /** Returns the output of Kafka's tool, as soon as the topology of the shop has this node. */
+    private static String awaitTopology(String bootstrap, String node) {
+        KafkaTools tools = new KafkaTools(KafkaArtifacts.V4_4);
+        return Awaitility.await("the node " + node + " in the topology of " + SHOP)
+                .atMost(Duration.ofMinutes(3))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(2))
+                .until(
+                        () -> tools.describeTopology(bootstrap, SHOP),
+                        result -> result.out().contains(node))
+                .out();
     }
 
     private void showFailure(DemoApi api) throws IOException {
@@ -177,7 +201,7 @@ final class Demo {
             awaitLine(shop, "shop, version 2: RUNNING");
             say("Stopping version 1 ...");
             old.stop();
-            NativeTopology.awaitNode(bootstrap, SHOP, "by-country-repartition-filter");
+            awaitTopology(bootstrap, "by-country-repartition-filter");
             say("Version 2 continues where version 1 stopped. In a moment, the page shows it catching up.");
             if (!exit) {
                 say("");
