@@ -34,7 +34,9 @@ jobs:
           init-shell: none
       - uses: actions/cache@v4
         with:
-          path: /root/.m2/repository
+          path: |
+            /root/.m2/repository
+            ~/.m2/topoxy-lint
           key: maven-${{ hashFiles('**/pom.xml') }}
       - run: JAVA_25_HOME="$JAVA_HOME" .ci/run
       - uses: actions/upload-artifact@v4

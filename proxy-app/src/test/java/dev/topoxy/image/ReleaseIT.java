@@ -32,7 +32,6 @@ import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs the main job through what users install: the image and the archive. Clients and the broker use TLS. The password
  * in the environment and the name of the configuration file are not ASCII.
  */
-@Tag("exclusive")
 @EnabledOnOs(OS.LINUX)
 class ReleaseIT {
 
