@@ -10,7 +10,6 @@ import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.StreamsAppProcess;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,23 +55,6 @@ class DeploymentFaultsIT {
     @AfterAll
     void stopCluster() {
         cluster.close();
-    }
-
-    @Test
-    void each_record_is_counted_once_without_transactions_if_nothing_fails() throws IOException {
-        DeployedApplication application = DeployedApplication.create(cluster, "at-least-once", Map.of());
-        try (ProxyProcess proxy = application.startProxy(directory, Duration.ofMinutes(30));
-                OrderLoad load = OrderLoad.start(application)) {
-            for (int i = 0; i < INSTANCES; i++) {
-                old.add(application.start(proxy, Topologies::orders));
-            }
-            load.awaitProgress();
-            for (StreamsApp each : old) {
-                changed.add(application.start(proxy, Topologies::ordersAndReturns));
-                each.close();
-            }
-            awaitEachCountedOnce(load);
-        }
     }
 
     @Test

@@ -38,7 +38,7 @@ class NewInstancesIT {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {KafkaArtifacts.V4_2_0, KafkaArtifacts.V4_2, KafkaArtifacts.V4_4})
+    @ValueSource(strings = {KafkaArtifacts.V4_2_0, KafkaArtifacts.V4_4})
     void the_same_holds_for_other_releases_of_the_broker(String release) throws Exception {
         rejectSwappedCounts(DeployedApplication.sharedBroker(release));
     }

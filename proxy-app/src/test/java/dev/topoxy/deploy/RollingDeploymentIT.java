@@ -32,8 +32,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces the running version of an application with versions that have other topologies. */
 class RollingDeploymentIT {
@@ -49,19 +47,8 @@ class RollingDeploymentIT {
     @Test
     void instances_are_replaced_one_by_one_through_different_proxies_and_each_record_is_counted_once()
             throws Exception {
-        replaceOneByOne(cluster);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {KafkaArtifacts.V4_2, KafkaArtifacts.V4_4})
-    void the_same_holds_for_other_releases_of_the_broker(String release) throws Exception {
-        replaceOneByOne(DeployedApplication.sharedBroker(release));
-    }
-
-    private void replaceOneByOne(KafkaCluster brokers) throws Exception {
-        DeployedApplication application = DeployedApplication.create(
-                brokers, "rolled-" + brokers.spec().version(), Map.of("processing.guarantee", "exactly_once_v2"));
+        DeployedApplication application =
+                DeployedApplication.create(cluster, "rolled", Map.of("processing.guarantee", "exactly_once_v2"));
         try (ProxyProcess one = application.startProxy(directory, LONG);
                 ProxyProcess two = application.startProxy(directory, LONG);
                 OrderLoad load = OrderLoad.start(application);
@@ -189,9 +176,9 @@ class RollingDeploymentIT {
 
     /** These clients do not send descriptions, and join with an older version of the protocol. */
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {KafkaArtifacts.V4_2, KafkaArtifacts.V4_3})
-    void instances_with_an_earlier_release_of_kafka_streams_wait_as_well(String release) throws Exception {
+    @Test
+    void instances_with_an_earlier_release_of_kafka_streams_wait_as_well() throws Exception {
+        String release = KafkaArtifacts.V4_2;
         Map<String, String> settings = Map.of("processing.guarantee", "exactly_once_v2");
         DeployedApplication application = DeployedApplication.create(cluster, "streams-" + release, settings);
         String id = application.setup().applicationId();

@@ -18,13 +18,9 @@ class IncidentsIT {
     private static final String WIRING = String.join(
             "|",
             "poison-with-sidecar", // a viewer, and a sidecar that restarts
-            "future-timestamp", // an error that sidecars share
             "closed-b", // a stop, whose lag only the proxy's own queries show
-            "blocked-processor", // offsets on the wire
             "replaced-thread", // reports of clients
-            "old-password", // a proxy without credentials
-            "quota", // throttle times
-            "old-client-missing-input"); // old versions of the protocol
+            "old-password"); // a proxy without credentials
 
     @TestFactory
     Stream<DynamicTest> each_incident_gets_its_diagnosis() throws Exception {

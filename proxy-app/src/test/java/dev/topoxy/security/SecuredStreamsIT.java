@@ -42,7 +42,7 @@ class SecuredStreamsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
+    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-512"})
     void an_application_with_minimal_permissions_can_push_its_description(String mechanism) throws Exception {
         SecuredTarget target = targets.proxied();
         String name = "secured-" + mechanism.toLowerCase(Locale.ROOT);

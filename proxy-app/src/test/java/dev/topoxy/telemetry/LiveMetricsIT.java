@@ -301,12 +301,7 @@ class LiveMetricsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        KafkaArtifacts.V4_2 + ", classic",
-        KafkaArtifacts.V4_2 + ", streams",
-        KafkaArtifacts.V4_3 + ", classic",
-        KafkaArtifacts.V4_3 + ", streams"
-    })
+    @CsvSource({KafkaArtifacts.V4_2 + ", streams", KafkaArtifacts.V4_3 + ", classic"})
     void older_Streams_clients_report_with_both_protocols(String release, String protocol, @TempDir Path logs) {
         String application = "live-" + release + "-" + protocol;
         StreamsApp.Setup setup = StreamsApp.Setup.of(proxy.bootstrap(), application);

@@ -12,7 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordedRestoresTest {
 
@@ -51,12 +50,19 @@ class RecordedRestoresTest {
         "restore-transactional, ACTIVE, totals, LOST_STATE",
         "global-table, GLOBAL, rates.global-table, NO_STATE",
     })
-    void after_half_a_minute_the_time_left_is_right_within_a_factor_of_one_and_a_half(
+    void after_half_a_minute_the_time_left_is_right_within_a_factor_of_one_and_a_half_until_the_restore_ends(
             String recording, Role role, String store, Reason reason) {
         Tape tape = Tape.named(recording);
         long end = timeOf(tape, "restored");
+        List<Look> looks = looks(tape, end - 90_000, Long.MAX_VALUE);
 
-        assertThat(looks(tape, end - 90_000, end - 15_000))
+        assertThat(looks)
+                .filteredOn(look -> look.at >= end + 25_000)
+                .isNotEmpty()
+                .allSatisfy(look -> assertThat(look.restores).isEmpty());
+        assertThat(looks)
+                .filteredOn(look -> look.at <= end - 15_000)
+                .isNotEmpty()
                 .allSatisfy(look -> assertThat(look.restores).singleElement().satisfies(restore -> {
                     assertThat(restore.role()).isEqualTo(role);
                     assertThat(restore.stores()).containsExactly(store);
@@ -64,15 +70,6 @@ class RecordedRestoresTest {
                     assertThat((double) restore.timeLeft().orElseThrow().toMillis() / (end - look.at))
                             .isBetween(1 / 1.5, 1.5);
                 }));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"restore-2.8", "restore-3.9", "restore-4.4", "restore-transactional", "global-table"})
-    void a_restore_ends_when_the_application_runs(String recording) {
-        Tape tape = Tape.named(recording);
-
-        assertThat(looks(tape, timeOf(tape, "restored") + 25_000, Long.MAX_VALUE))
-                .allSatisfy(look -> assertThat(look.restores).isEmpty());
     }
 
     @Test
