@@ -499,6 +499,44 @@
             </build>
         </profile>
         <profile>
+            <!-- Creates a class data archive, which makes the unpacked distribution start faster. It only works with this Java. -->
+            <id>share-classes</id>
+            <activation>
+                <os>
+                    <family>unix</family>
+                </os>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>share-classes</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${project.build.directory}/topoxy/bin/share-classes</executable>
+                                    <!-- The distribution also works without the archive, but starts more slowly. -->
+                                    <successCodes>
+                                        <successCode>0</successCode>
+                                        <successCode>1</successCode>
+                                    </successCodes>
+                                    <environmentVariables>
+                                        <JAVA_HOME>${java.home}</JAVA_HOME>
+                                    </environmentVariables>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- See the root POM. It comes last, so that it overrides the profile above. -->
             <id>demo</id>
             <build>
                 <plugins>
@@ -532,40 +570,13 @@
                             </execution>
                         </executions>
                     </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- Creates a class data archive, which makes the unpacked distribution start faster. It only works with this Java. -->
-            <id>share-classes</id>
-            <activation>
-                <os>
-                    <family>unix</family>
-                </os>
-            </activation>
-            <build>
-                <plugins>
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
                         <executions>
                             <execution>
                                 <id>share-classes</id>
-                                <phase>package</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${project.build.directory}/topoxy/bin/share-classes</executable>
-                                    <!-- The distribution also works without the archive, but starts more slowly. -->
-                                    <successCodes>
-                                        <successCode>0</successCode>
-                                        <successCode>1</successCode>
-                                    </successCodes>
-                                    <environmentVariables>
-                                        <JAVA_HOME>${java.home}</JAVA_HOME>
-                                    </environmentVariables>
-                                </configuration>
+                                <phase>none</phase>
                             </execution>
                         </executions>
                     </plugin>
