@@ -24,11 +24,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many users share the admin port. All connections come from one address, as they do behind a reverse proxy. */
+@Tag("long")
 class ManyPagesTest {
 
     private static final int PAGES = 500;

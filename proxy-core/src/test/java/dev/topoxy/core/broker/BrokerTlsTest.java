@@ -26,10 +26,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS connections to brokers, and the log messages when they fail. */
+@Tag("long")
 class BrokerTlsTest {
 
     private static final int API = Frames.UNKNOWN_API;

@@ -25,9 +25,11 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the login of the proxy to a broker. */
+@Tag("long")
 class LoginTest {
 
     private static final int API = Frames.UNKNOWN_API;

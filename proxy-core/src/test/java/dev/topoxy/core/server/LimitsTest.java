@@ -28,9 +28,11 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits for clients, with raw clients and a scripted broker. */
+@Tag("long")
 class LimitsTest {
 
     private static final int API = Frames.UNKNOWN_API;

@@ -22,9 +22,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What features learn about brokers, and about stalls of the relay. */
+@Tag("long")
 class ObstaclesTest {
 
     private static final byte[] API_VERSIONS = Frames.request(0, 1, new ApiVersionsRequestData());

@@ -30,6 +30,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every response that the proxy has received reaches a client that still reads, regardless of how the connection ends.
  * If a response to a Produce request were lost, the producer would send records again that are already stored.
  */
+@Tag("long")
 class LastResponsesTest {
 
     private static final int API = Frames.UNKNOWN_API;

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the marks of recordings cannot say about outages, such as the addresses that brokers have in a replay. */
+@Tag("long")
 class NamedBrokersTest {
 
     @Test

@@ -1,9 +1,11 @@
 package dev.topoxy.filters.replay;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each of these plans has found a fault that the hundred of {@link SeededReplaysTest} do not. */
+@Tag("long")
 class RarePlansTest {
 
     @ParameterizedTest

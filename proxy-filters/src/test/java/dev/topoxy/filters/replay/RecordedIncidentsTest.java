@@ -3,8 +3,10 @@ package dev.topoxy.filters.replay;
 import dev.topoxy.filters.recording.RecordingFiles;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
+@Tag("long")
 class RecordedIncidentsTest {
 
     @TestFactory

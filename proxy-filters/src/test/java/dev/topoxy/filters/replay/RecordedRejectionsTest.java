@@ -6,10 +6,12 @@ import dev.topoxy.filters.monitor.judge.diagnosis.ErrorText;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients of other libraries that never become members. Some of them only ask once. */
+@Tag("long")
 class RecordedRejectionsTest {
 
     private static final long LAST_MINUTE = 60_000;

@@ -9,10 +9,12 @@ import dev.topoxy.filters.monitor.model.application.Restore.Role;
 import dev.topoxy.filters.recording.Mark;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("long")
 class RecordedRestoresTest {
 
     private record Look(long at, List<Restore> restores) {}

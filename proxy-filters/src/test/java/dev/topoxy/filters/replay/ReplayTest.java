@@ -15,9 +15,11 @@ import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows that replays can fail, by giving real recordings wrong marks, and that they are faithful. */
+@Tag("long")
 class ReplayTest {
 
     /** A broker rejects one record, which ends the application. */

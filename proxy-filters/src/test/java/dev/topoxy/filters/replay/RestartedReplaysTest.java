@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Ends all proxies at once while they report a fault, with each store. */
+@Tag("long")
 class RestartedReplaysTest {
 
     /** One of each kind of evidence. {@code -Dtopoxy.replay=.} plays all recordings. */

@@ -23,8 +23,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
+@Tag("long")
 class SeededReplaysTest {
 
     /** The number of seeds. Run more with {@code -Dtopoxy.replays=1000}. */

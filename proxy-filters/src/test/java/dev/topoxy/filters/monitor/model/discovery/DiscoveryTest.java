@@ -34,9 +34,11 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs rounds of five seconds against a simulated cluster, and looks at the resulting applications. */
+@Tag("long")
 class DiscoveryTest {
 
     private static final String REPARTITION = "shop-by-key-repartition";

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests against a server that closes each connection, as a broker does with a client that lacks a login. */
+@Tag("long")
 class AdminConnectionTest {
 
     private final ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

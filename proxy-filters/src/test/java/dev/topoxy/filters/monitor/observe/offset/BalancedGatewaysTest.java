@@ -12,11 +12,13 @@ import dev.topoxy.filters.monitor.observe.offset.Simulation.Proxy;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a consumer whose connections a load balancer has spread over two gateways, with a viewer beside them. */
+@Tag("long")
 class BalancedGatewaysTest {
     private final Simulation world = new Simulation();
     private final Proxy second = world.new Proxy();

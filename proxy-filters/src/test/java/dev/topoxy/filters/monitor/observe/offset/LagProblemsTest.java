@@ -10,12 +10,14 @@ import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.report.timeline.TimelineEvent;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which problems simulated consumers cause, and when they start and end. */
+@Tag("long")
 class LagProblemsTest {
 
     private final Simulation world = new Simulation();

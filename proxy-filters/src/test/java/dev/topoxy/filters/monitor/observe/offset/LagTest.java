@@ -30,11 +30,13 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the numbers that a proxy derives from the frames of simulated consumers. */
+@Tag("long")
 class LagTest {
 
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);

@@ -16,11 +16,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Topoxy learns to be normal, and what an operator declares. The recordings have the same with real clients. */
+@Tag("long")
 class NormalRhythmsTest {
 
     private static final int MINUTE = 60;

@@ -16,11 +16,13 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the traffic of consumers shows of skipped and repeated records, and of stream time. */
+@Tag("long")
 class OffsetBreaksTest {
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);
 

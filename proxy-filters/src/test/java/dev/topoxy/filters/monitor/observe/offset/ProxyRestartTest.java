@@ -16,11 +16,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what a proxy that has crashed says about a plain consumer whose records had waited for 35 minutes. */
+@Tag("long")
 class ProxyRestartTest {
 
     private static final int WAITED = 35 * 60;

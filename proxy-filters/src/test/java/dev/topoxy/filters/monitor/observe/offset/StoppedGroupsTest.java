@@ -8,9 +8,11 @@ import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a proxy shows of a group that has stopped with nothing waiting, also after its own restart. */
+@Tag("long")
 class StoppedGroupsTest {
 
     private final Simulation world = new Simulation();

@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How many applications fit into a heap, and what happens to the others. */
+@Tag("long")
 class MetricsCapacityTest {
 
     private static final Duration INTERVAL = TelemetrySettings.DEFAULT_INTERVAL;
