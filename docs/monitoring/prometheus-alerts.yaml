@@ -102,6 +102,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The heap share for {{ $labels.owner }} is full. Raise -Xmx."
+      - alert: TopoxyEventLoopStuck
+        expr: topoxy_event_loop_stuck_seconds >= 30
+        labels: {severity: critical}
+        annotations:
+          summary: "An event loop of {{ $labels.instance }} is stuck, and its clients wait. Take a thread dump, and restart the proxy."
+      - alert: TopoxyEventLoopsSlow
+        expr: rate(topoxy_event_loop_delay_seconds_sum[5m]) / rate(topoxy_event_loop_delay_seconds_count[5m]) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Traffic waits {{ $value | humanizeDuration }} on average in {{ $labels.instance }}. Give the proxy more CPU."
+      - alert: TopoxyGcPauses
+        expr: sum by (instance) (rate(topoxy_gc_pause_seconds_total[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Garbage collection pauses {{ $labels.instance }} for {{ $value | humanizePercentage }} of the time. Raise -Xmx."
+      - alert: TopoxyDiagnosisStale
+        expr: topoxy_diagnosis_age_seconds >= 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} no longer diagnoses cluster {{ $labels.cluster }}, so problems go unreported. Check its log, and restart it."
+      - alert: TopoxyMonitorFails
+        expr: sum by (instance) (rate(topoxy_diagnosis_failures_total[5m])) > 0 or sum by (instance) (rate(topoxy_observer_failures_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Internal errors keep {{ $labels.instance }} from monitoring some applications. Look for an exception in its log."
       - alert: TopoxyHeapNearlyFull
         expr: sum by (instance) (jvm_memory_used_bytes{area="heap"}) / sum by (instance) (jvm_memory_max_bytes{area="heap"}) > 0.9 and on (instance) topoxy_build_info
         for: 10m

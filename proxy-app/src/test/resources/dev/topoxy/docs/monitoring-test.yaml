@@ -248,3 +248,34 @@ tests:
       - eval_time: 100m
         expr: min(min_over_time((count(ALERTS{alertstate="firing"}) or vector(0))[98m:15s]))
         exp_samples: [{value: 1}]
+
+  - name: each fault of a proxy raises its own alert, and a single failure or a moved coordinator raises none
+    interval: 1m
+    input_series:
+      - {series: 'topoxy_event_loop_stuck_seconds{instance="stuck"}', values: 0x19 45}
+      - {series: 'topoxy_event_loop_delay_seconds_sum{instance="slow"}', values: 0+20x20}
+      - {series: 'topoxy_event_loop_delay_seconds_count{instance="slow"}', values: 0+160x20}
+      - {series: 'topoxy_gc_pause_seconds_total{instance="small",collector="Copy"}', values: 0+12x20}
+      - {series: 'topoxy_diagnosis_age_seconds{instance="hung",cluster="c"}', values: 0+60x20}
+      - {series: 'topoxy_diagnosis_failures_total{instance="rule",cluster="c"}', values: 0+12x20}
+      - {series: 'topoxy_diagnosis_failures_total{instance="observer",cluster="c"}', values: 0x20}
+      - {series: 'topoxy_observer_failures_total{instance="observer"}', values: 0+5x20}
+      - {series: 'topoxy_pushes_refused_total{instance="plugin",cluster="c",reason="invalid_request"}', values: 0x9 1x10}
+      - {series: 'topoxy_event_loop_stuck_seconds{instance="fine"}', values: 0x19 2}
+      - {series: 'topoxy_event_loop_delay_seconds_sum{instance="fine"}', values: 0+1x20}
+      - {series: 'topoxy_event_loop_delay_seconds_count{instance="fine"}', values: 0+236x20}
+      - {series: 'topoxy_gc_pause_seconds_total{instance="fine",collector="Copy"}', values: 0+1x20}
+      - {series: 'topoxy_diagnosis_age_seconds{instance="fine",cluster="c"}', values: 4x20}
+      - {series: 'topoxy_observer_failures_total{instance="fine"}', values: 0x17 1x2}
+      - {series: 'topoxy_pushes_refused_total{instance="fine",cluster="c",reason="not_coordinator"}', values: 0x9 1x10}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="TopoxyEventLoopStuck",instance="stuck"}', value: 1}
+          - {labels: '{alertname="TopoxyEventLoopsSlow",instance="slow"}', value: 1}
+          - {labels: '{alertname="TopoxyGcPauses",instance="small"}', value: 1}
+          - {labels: '{alertname="TopoxyDiagnosisStale",instance="hung"}', value: 1}
+          - {labels: '{alertname="TopoxyMonitorFails",instance="rule"}', value: 1}
+          - {labels: '{alertname="TopoxyMonitorFails",instance="observer"}', value: 1}
+          - {labels: '{alertname="TopoxyPushesRefused",instance="plugin"}', value: 1}

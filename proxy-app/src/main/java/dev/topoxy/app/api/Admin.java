@@ -9,9 +9,11 @@ import dev.topoxy.app.http.AdminPort;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
+import dev.topoxy.app.metrics.EventLoopMetrics;
 import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.PrometheusExport;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.server.StallDetector;
 import dev.topoxy.filters.coordinator.version.NotAvailableException;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
@@ -101,6 +103,13 @@ public final class Admin implements AutoCloseable {
         server.serve(routes(new Clusters(applications), exported));
         this.applications = List.copyOf(applications);
         checkBrokers(clusters);
+    }
+
+    /** Adds the event loops of the relay to the liveness probe and the metrics. */
+    public void watch(StallDetector eventLoops) {
+        server.everySecond(eventLoops::countSecond);
+        health.watchEventLoops(eventLoops::stuckFor);
+        metrics.add(new EventLoopMetrics(eventLoops));
     }
 
     /** Sets the links that the metrics of problems carry. */

@@ -9,16 +9,25 @@ import dev.topoxy.app.json.Json;
 import dev.topoxy.app.metrics.Metric;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.Samples;
+import dev.topoxy.core.log.RateLimitedLog;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports whether the proxy can serve clients, and what does not work. A load balancer stops using a proxy that is not
  * ready. Readiness therefore depends only on conditions without which the relay cannot work. Thread-safe.
  */
 public final class Health implements MetricSource {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(Health.class), Duration.ofMinutes(1));
+
+    /** Clients have given up their requests by then, and no load delays a timer for so long. */
+    private static final Duration MAX_STUCK = Duration.ofMinutes(1);
 
     /** The effect of a failed condition. */
     private enum Effect {
@@ -40,6 +49,7 @@ public final class Health implements MetricSource {
     private record Finding(Condition condition, Optional<String> failure) {}
 
     private final List<Condition> conditions = new CopyOnWriteArrayList<>();
+    private volatile Supplier<Duration> stuckFor = () -> Duration.ZERO;
     private volatile boolean listening;
     private volatile boolean draining;
 
@@ -74,6 +84,11 @@ public final class Health implements MetricSource {
         addOptional("heap", () -> heap.shortages().stream().reduce((one, other) -> one + " " + other));
     }
 
+    /** Sets what tells for how long an event loop has been stuck. Liveness depends on nothing else. */
+    void watchEventLoops(Supplier<Duration> stuckFor) {
+        this.stuckFor = stuckFor;
+    }
+
     /** Removes a condition, if it exists. */
     public void remove(String name) {
         conditions.removeIf(condition -> condition.name.equals(name));
@@ -95,12 +110,24 @@ public final class Health implements MetricSource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/livez", Access.HEALTH, request -> status(200, "alive")),
+                Route.get("/livez", Access.HEALTH, request -> liveness()),
                 Route.get(
                         "/startupz",
                         Access.HEALTH,
                         request -> status(listening ? 200 : 503, listening ? "started" : "starting")),
                 Route.get("/readyz", Access.HEALTH, request -> readiness(request.caller())));
+    }
+
+    private AdminResponse liveness() {
+        Duration stuck = stuckFor.get();
+        if (stuck.compareTo(MAX_STUCK) < 0) {
+            return status(200, "alive");
+        }
+        log.warn(
+                "stuck",
+                "An event loop has been stuck for {} s, so its clients wait and /livez fails. Take a thread dump with `kill -3`, and restart Topoxy.",
+                stuck.toSeconds());
+        return status(503, "stuck");
     }
 
     /** Failures contain addresses of brokers, so only callers with a role get their text. */

@@ -148,4 +148,9 @@ public final class AdminServer implements AutoCloseable {
         eventLoop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
         workers.close();
     }
+
+    /** Repeats a task that does not block on the thread that answers health checks, with a second between two runs. */
+    public void everySecond(Runnable task) {
+        var unused = eventLoop.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+    }
 }

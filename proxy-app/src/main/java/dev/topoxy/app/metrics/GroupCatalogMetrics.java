@@ -3,6 +3,7 @@ package dev.topoxy.app.metrics;
 import dev.topoxy.filters.coordinator.version.DescriptionState;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.DiagnosisHealth;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import java.util.Map;
 
@@ -22,6 +23,10 @@ public final class GroupCatalogMetrics implements MetricSource {
         for (Problem.Kind kind : Problem.Kind.values()) {
             out.add(Metric.APPLICATION_PROBLEMS, problems.getOrDefault(kind, 0), catalog.cluster(), kind);
         }
+        DiagnosisHealth diagnosis = applications.diagnosisHealth();
+        out.add(Metric.DIAGNOSIS_DURATION, diagnosis.duration(), catalog.cluster());
+        out.add(Metric.DIAGNOSIS_AGE, diagnosis.age(), catalog.cluster());
+        out.add(Metric.DIAGNOSIS_FAILURES, diagnosis.failures(), catalog.cluster());
         Map<DescriptionState, Integer> counts = catalog.counts();
         for (DescriptionState state : DescriptionState.values()) {
             out.add(Metric.GROUPS, counts.getOrDefault(state, 0), catalog.cluster(), state);

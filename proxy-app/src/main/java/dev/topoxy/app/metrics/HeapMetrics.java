@@ -1,9 +1,12 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.core.limit.GcPauses;
 import dev.topoxy.core.limit.HeapShare;
+import java.lang.management.GarbageCollectorMXBean;
+import java.time.Duration;
 
-/** Reports the size and the usage of each heap share. */
+/** Reports the size and the usage of each heap share, and the pauses for garbage collection. */
 public record HeapMetrics(Heap heap) implements MetricSource {
     /** Responses are part of the share for requests. Queries that name this owner still find it. */
     private static final HeapShare DEPRECATED = new HeapShare("responses", 0, "");
@@ -13,6 +16,10 @@ public record HeapMetrics(Heap heap) implements MetricSource {
 
         heap.shares().forEach(share -> collect(share, out));
         collect(DEPRECATED, out);
+        for (GarbageCollectorMXBean collector : GcPauses.pausingCollectors()) {
+            out.add(Metric.GC_PAUSES, collector.getCollectionCount(), collector.getName());
+            out.add(Metric.GC_PAUSE_TIME, Duration.ofMillis(collector.getCollectionTime()), collector.getName());
+        }
     }
 
     private static void collect(HeapShare share, Samples out) {

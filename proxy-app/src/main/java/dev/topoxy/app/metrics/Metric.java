@@ -143,6 +143,20 @@ public enum Metric {
             Kind.COUNTER,
             "How often something did not fit into the owner's share of the heap. See [Heap](operations.md#heap).",
             "owner"),
+    GC_PAUSES("topoxy_gc_pauses", Kind.COUNTER, "Pauses for garbage collection.", "collector"),
+    GC_PAUSE_TIME(
+            "topoxy_gc_pause_seconds",
+            Kind.COUNTER,
+            "Time for which garbage collection has paused all traffic.",
+            "collector"),
+    EVENT_LOOP_DELAY(
+            "topoxy_event_loop_delay_seconds",
+            Kind.HISTOGRAM,
+            "Delay of a timer that each event loop runs four times a second. Its connections wait as long."),
+    EVENT_LOOP_STUCK(
+            "topoxy_event_loop_stuck_seconds",
+            Kind.GAUGE,
+            "Time since the slowest event loop last ran, without pauses of the process. `/livez` fails at 60."),
     THROTTLING(
             "topoxy_throttling",
             Kind.GAUGE,
@@ -213,6 +227,25 @@ public enum Metric {
             "Current problems of applications, by kind. See [Problems](problems.md).",
             "cluster",
             "kind"),
+    OBSERVER_FAILURES(
+            "topoxy_observer_failures",
+            Kind.COUNTER,
+            "Internal errors while watching traffic. Clients are not affected, but figures may be missing."),
+    DIAGNOSIS_DURATION(
+            "topoxy_diagnosis_duration_seconds",
+            Kind.GAUGE,
+            "Duration of the last diagnosis of all applications. The next one starts 5 s later.",
+            "cluster"),
+    DIAGNOSIS_AGE(
+            "topoxy_diagnosis_age_seconds",
+            Kind.GAUGE,
+            "Time since the last complete diagnosis. At 60, all applications become `unknown`.",
+            "cluster"),
+    DIAGNOSIS_FAILURES(
+            "topoxy_diagnosis_failures",
+            Kind.COUNTER,
+            "Internal errors of the diagnosis. The affected applications are `unknown`.",
+            "cluster"),
     WEBHOOK_MESSAGES(
             "topoxy_webhook_messages",
             Kind.COUNTER,

@@ -10,6 +10,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /** Collects the values of one scrape, grouped by metric. */
 public final class Samples {
 
-    private record Sample(long value, Labels labels) {}
+    private record Sample(double value, Labels labels) {}
 
     private final Map<Metric, List<Sample>> numbers = new EnumMap<>(Metric.class);
     private final Map<Metric, List<HistogramDataPointSnapshot>> histograms = new EnumMap<>(Metric.class);
@@ -31,6 +32,15 @@ public final class Samples {
      * @param labels label values, in the order of {@link Metric#labels()}; enum constants appear in lower case
      */
     public void add(Metric metric, long value, Object... labels) {
+        addNumber(metric, (double) value, labels);
+    }
+
+    /** Adds the value of a counter or gauge in seconds. */
+    void add(Metric metric, Duration value, Object... labels) {
+        addNumber(metric, value.toNanos() / 1e9, labels);
+    }
+
+    private void addNumber(Metric metric, double value, Object[] labels) {
         numbers.computeIfAbsent(metric, unknown -> new ArrayList<>()).add(new Sample(value, labels(metric, labels)));
     }
 
@@ -83,14 +93,14 @@ public final class Samples {
 
     private static CounterDataPointSnapshot counter(Sample sample) {
         return CounterDataPointSnapshot.builder()
-                .value((double) sample.value())
+                .value(sample.value())
                 .labels(sample.labels())
                 .build();
     }
 
     private static GaugeDataPointSnapshot gauge(Sample sample) {
         return GaugeDataPointSnapshot.builder()
-                .value((double) sample.value())
+                .value(sample.value())
                 .labels(sample.labels())
                 .build();
     }

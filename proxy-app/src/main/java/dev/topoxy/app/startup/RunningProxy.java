@@ -14,6 +14,7 @@ import dev.topoxy.app.metrics.Metrics;
 import dev.topoxy.app.metrics.TlsMetrics;
 import dev.topoxy.app.startup.ProcessSignals.Request;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.limit.DecodeBudget;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.core.server.ClusterSettings;
@@ -110,6 +111,7 @@ public final class RunningProxy implements AutoCloseable {
         switchTo(clusters, started.alerts());
         if (started.mode() != Mode.VIEWER) {
             server = Optional.of(ProxyServer.start(started.relay(), relayHeap, relaySettings(clusters), tlsReloader));
+            admin.ifPresent(running -> running.watch(server.orElseThrow().stalls()));
         }
         health.listening();
 
@@ -157,6 +159,7 @@ public final class RunningProxy implements AutoCloseable {
             out.add(Metric.DECODE_WAITING, relayHeap.requests().waiting());
             out.add(Metric.THROTTLING, throttle.isActive() ? 1 : 0);
             out.add(Metric.LOG_DROPPED, LogOutput.dropped());
+            out.add(Metric.OBSERVER_FAILURES, ObserverGuard.failures());
         });
         metrics.add(out -> server.ifPresent(relay -> {
             out.add(Metric.DIRECT_MEMORY, relay.directMemory().total());

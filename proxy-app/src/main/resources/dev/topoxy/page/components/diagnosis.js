@@ -96,6 +96,20 @@ function withoutProblem({status, whyUnknown, stopped, lag}) {
   return ['Status unknown', whyUnknown];
 }
 
+/** One line about the state of an application. */
+function Remark({label, state, title, text}) {
+  return html`
+    <section class="card diagnosis calm" aria-label=${label}>
+      <${Mark} state=${state} decorative /><h2>${title}</h2><p><${Sentence} text=${text} /></p>
+    </section>`;
+}
+
+export function RejectedDescription({app}) {
+  return app.descriptionRejected !== undefined && html`
+    <${Remark} label="Topology description" state="warning" title="The latest topology description was rejected"
+        text=${app.descriptionRejected} />`;
+}
+
 /** The state of an application: its leading problem with the fix, then the effects, then other problems. */
 export function Diagnosis({app, cluster}) {
   const [leading, ...others] = app.problems;
@@ -103,13 +117,13 @@ export function Diagnosis({app, cluster}) {
   if (leading === undefined) {
     const [title, text] = withoutProblem(app);
     return html`
-      <section class="card diagnosis calm" aria-label="Status">
-        <${Mark} state=${app.status} decorative /><h2>${title}</h2><p><${Sentence} text=${text} /></p>
-      </section>
+      <${Remark} label="Status" state=${app.status} title=${title} text=${text} />
       ${app.ignoredProblems !== undefined && html`
         <section class="card diagnosis" aria-label="Ignored"><${Ignored} app=${app} now=${now} /></section>`}`;
   }
   return html`
+    ${app.status === 'unknown' && leading.severity !== 'info' && html`
+      <${Remark} label="Status" state="unknown" title="Status unknown" text=${app.whyUnknown} />`}
     <section class="card diagnosis" aria-label="Needs attention">
       <${Leading} problem=${leading} app=${app} cluster=${cluster} now=${now} />
       <${Others} title="Effects" problems=${others.filter(({effect}) => effect)} app=${app} now=${now} />

@@ -16,6 +16,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -160,5 +161,15 @@ class HealthTest extends AbstractAdminServerTest {
         public void close() {
             admin.close();
         }
+    }
+
+    @Test
+    void liveness_fails_only_while_an_event_loop_has_been_stuck_for_a_minute() throws Exception {
+        start();
+        health.watchEventLoops(() -> Duration.ofSeconds(59));
+        assertThat(request("GET /livez")).startsWith("HTTP/1.1 200");
+
+        health.watchEventLoops(() -> Duration.ofSeconds(60));
+        assertThat(request("GET /livez")).startsWith("HTTP/1.1 503").contains("stuck");
     }
 }

@@ -65,6 +65,12 @@ class MetricsReferenceTest {
         out.add(Metric.READY, 1);
         out.add(Metric.THROTTLING, 0);
         out.add(Metric.LOG_DROPPED, 0);
+        out.add(Metric.EVENT_LOOP_DELAY, new TimeHistogram());
+        out.add(Metric.EVENT_LOOP_STUCK, 0);
+        out.add(Metric.OBSERVER_FAILURES, 0);
+        out.add(Metric.DIAGNOSIS_DURATION, 1, "main");
+        out.add(Metric.DIAGNOSIS_AGE, 1, "main");
+        out.add(Metric.DIAGNOSIS_FAILURES, 0, "main");
         out.add(Metric.RELOAD_SUCCESSFUL, 1);
         out.add(Metric.RELOAD_TIME, 1);
         out.add(Metric.TLS_EXPIRY, 1, "cluster main: tls");

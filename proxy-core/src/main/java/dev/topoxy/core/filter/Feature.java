@@ -4,6 +4,7 @@ import dev.topoxy.core.address.Broker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Something that the proxy adds to a cluster. It attaches filters and observers to each client connection. They are
@@ -37,7 +38,15 @@ public interface Feature {
     /** Receives the time for which an event loop could not do its work. Called on that event loop, afterwards. */
     default void relayStalled(Duration length) {}
 
-    /** Combines features. The first one is closest to the client, and the last one to the broker. */
+    /** Returns a feature that can only fail a connection with its filters. Its other exceptions are logged and counted. */
+    static Feature guarded(Feature feature) {
+        return inOrder(List.of(feature));
+    }
+
+    /**
+     * Combines features, each of them {@link #guarded}. The first one is closest to the client, and the last one to the
+     * broker.
+     */
     static Feature inOrder(List<Feature> features) {
         return new Feature() {
             @Override
@@ -50,23 +59,27 @@ public interface Feature {
             @Override
             public List<Observer> observers(ClientConnection connection) {
                 List<Observer> observers = new ArrayList<>();
-                features.forEach(feature -> observers.addAll(feature.observers(connection)));
+                tellEach("connections", feature -> observers.addAll(feature.observers(connection)));
                 return observers;
             }
 
             @Override
             public void clusterIdReported(String clusterId) {
-                features.forEach(feature -> feature.clusterIdReported(clusterId));
+                tellEach("cluster ids", feature -> feature.clusterIdReported(clusterId));
             }
 
             @Override
             public void connectFailed(Broker broker, String reason) {
-                features.forEach(feature -> feature.connectFailed(broker, reason));
+                tellEach("brokers", feature -> feature.connectFailed(broker, reason));
             }
 
             @Override
             public void relayStalled(Duration length) {
-                features.forEach(feature -> feature.relayStalled(length));
+                tellEach("stalls", feature -> feature.relayStalled(length));
+            }
+
+            private void tellEach(String subject, Consumer<Feature> event) {
+                features.forEach(feature -> ObserverGuard.run(subject, () -> event.accept(feature)));
             }
         };
     }

@@ -160,7 +160,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
                 if (observer != null && selections[i].contains(field)) {
                     observer.content(field, chunk, from, to, this);
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError e) {
                 drop(i, e);
             }
         }
@@ -175,7 +175,7 @@ final class FieldTap implements Exchange, FieldReader.Listener {
                 } else if (observer != null && array != null && selections[i].contains(array)) {
                     tell(observer, step, array);
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError e) {
                 drop(i, e);
             }
         }
@@ -197,9 +197,9 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         }
     }
 
-    private void drop(int observer, RuntimeException failure) {
+    private void drop(int observer, Throwable failure) {
         observers[observer] = null;
-        Observers.failed(api, failure);
+        ObserverGuard.failed(api, failure);
     }
 
     @Override

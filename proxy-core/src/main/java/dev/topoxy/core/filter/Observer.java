@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Watches what a client and its broker exchange for one API. An API can have any number of observers.
  *
  * <p>An observer cannot change, hold back or fail anything. It gets copies, from memory that is reserved for observers,
- * and its exceptions are only logged. In return, it may miss an exchange: one that is invalid or does not fit into that
+ * and its exceptions are logged and counted. In return, it may miss an exchange: one that is invalid or does not fit into that
  * memory, or whose version kafka-clients does not know.
  *
  * <p>All methods are called on the connection's event loop, and must return at once.

@@ -1,10 +1,7 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.wire.FieldReader;
-import dev.topoxy.core.wire.MalformedFrameException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +13,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /** Calls the observers of one connection, and keeps their failures from it. Runs on the connection's event loop. */
 public final class Observers {
-    private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(Observers.class), Duration.ofMinutes(1));
-
     /** The number of exchanges that are part of the memory that every connection has. Java clients need five. */
     private static final int FREE_TAPS = 6;
 
@@ -108,8 +101,8 @@ public final class Observers {
     private static boolean isInterested(Observer observer) {
         try {
             return observer.isInterested();
-        } catch (RuntimeException e) {
-            failed(observer.apiKey(), e);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            ObserverGuard.failed(observer.apiKey(), e);
             return false;
         }
     }
@@ -149,8 +142,8 @@ public final class Observers {
                 if (observer instanceof LoginObserver logins) {
                     logins.loginFailed(claimedUser, error, message);
                 }
-            } catch (RuntimeException e) {
-                failed(observer.apiKey(), e);
+            } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                ObserverGuard.failed(observer.apiKey(), e);
             }
         }
     }
@@ -160,8 +153,8 @@ public final class Observers {
         for (Observer observer : observers) {
             try {
                 observer.connectionClosed();
-            } catch (RuntimeException e) {
-                failed(observer.apiKey(), e);
+            } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                ObserverGuard.failed(observer.apiKey(), e);
             }
         }
     }
@@ -192,16 +185,9 @@ public final class Observers {
                 if (observer instanceof MessageObserver<?, ?> messages) {
                     ((MessageObserver<ApiMessage, ApiMessage>) messages).observe(request, response, client);
                 }
-            } catch (RuntimeException e) {
-                failed(observer.apiKey(), e);
+            } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                ObserverGuard.failed(observer.apiKey(), e);
             }
-        }
-    }
-
-    static void failed(ApiKeys api, RuntimeException failure) {
-        // It is up to the broker to reject an invalid request.
-        if (!(failure instanceof MalformedFrameException)) {
-            log.warn(api.name(), "An observer of {} failed. The request was not affected.", api, failure);
         }
     }
 }

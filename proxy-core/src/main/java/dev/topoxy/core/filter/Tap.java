@@ -53,7 +53,7 @@ public final class Tap implements FrameSink {
             if (messages != null) {
                 messages.request(bytes);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
             dropMessages(e);
         }
         Objects.requireNonNull(next).accept(bytes, last);
@@ -77,7 +77,7 @@ public final class Tap implements FrameSink {
             if (messages != null) {
                 messages.response(bytes, last);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
             dropMessages(e);
         }
         if (last) {
@@ -85,9 +85,9 @@ public final class Tap implements FrameSink {
         }
     }
 
-    private void dropMessages(RuntimeException failure) {
+    private void dropMessages(Throwable failure) {
         releaseMessages();
-        Observers.failed(api, failure);
+        ObserverGuard.failed(api, failure);
     }
 
     private void releaseMessages() {

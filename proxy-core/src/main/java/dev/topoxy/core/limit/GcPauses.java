@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Returns the total length of the garbage collector's pauses in milliseconds, without the first few milliseconds of
  * each. Only differences are meaningful. The total grows with long pauses and shrinks with short ones. Not thread-safe.
  */
-final class GcPauses implements LongSupplier {
+public final class GcPauses implements LongSupplier {
 
     /** A collection that finds little live data takes less time than this, and clients do not notice it. */
     private static final int HARMLESS_MS = 5;
@@ -31,8 +31,8 @@ final class GcPauses implements LongSupplier {
         return total;
     }
 
-    /** ZGC and Shenandoah report their concurrent work as separate collectors, whose names end in "Cycles". */
-    private static List<GarbageCollectorMXBean> pausingCollectors() {
+    /** Returns the collectors that pause the process. ZGC and Shenandoah report their concurrent work as "Cycles". */
+    public static List<GarbageCollectorMXBean> pausingCollectors() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(collector -> !collector.getName().endsWith("Cycles"))
                 .toList();

@@ -5,6 +5,7 @@ import dev.topoxy.core.broker.BrokerConnector;
 import dev.topoxy.core.broker.BrokerHandshake;
 import dev.topoxy.core.broker.UpstreamException;
 import dev.topoxy.core.event.CloseReason;
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.handshake.ClientHandshaker;
 import dev.topoxy.core.limit.AggregationBudget;
 import dev.topoxy.core.limit.ClientLimits;
@@ -41,6 +42,7 @@ public final class ProxyServer implements AutoCloseable {
     private final RelaySettings relay;
     private final TlsReloader reloader;
     private final EventLoopGroup eventLoops;
+    private final StallDetector stalls;
     private final ServerBootstrap listeners;
     private final Bootstrap brokerConnections;
     private final ConnectionQuota quota;
@@ -73,11 +75,11 @@ public final class ProxyServer implements AutoCloseable {
         brokerConnections = transport.brokerConnections(relay.tcp(), relay.connectTimeout());
         quota = new ConnectionQuota(relay.limits());
         aggregationBudget = new AggregationBudget(relay.limits().queuedMaxRequestBytes());
-        eventLoops.forEach(loop -> StallDetector.watch(loop, this::stalled));
+        stalls = new StallDetector(eventLoops, this::stalled);
     }
 
     private void stalled(Duration length) {
-        open.forEach(cluster -> cluster.settings().features().relayStalled(length));
+        open.forEach(cluster -> Feature.guarded(cluster.settings().features()).relayStalled(length));
     }
 
     /**
@@ -226,7 +228,8 @@ public final class ProxyServer implements AutoCloseable {
                 relay.handshakeTimeout(),
                 cluster.listener());
         var addresses = new AddressBook(cluster.name(), cluster.upstream().bootstrapServers(), listen.access());
-        addresses.onClusterId(cluster.features()::clusterIdReported);
+        Feature features = Feature.guarded(cluster.features());
+        addresses.onClusterId(features::clusterIdReported);
         ClusterProxy created = new ClusterProxy(
                 cluster,
                 quota.clusterQuota(cluster.maxConnections()),
@@ -235,7 +238,7 @@ public final class ProxyServer implements AutoCloseable {
                 new SessionSettings(
                         cluster.name(),
                         addresses,
-                        cluster.features(),
+                        features,
                         limits,
                         relay.handshakeTimeout(),
                         directMemory,
@@ -266,6 +269,11 @@ public final class ProxyServer implements AutoCloseable {
     /** Returns the number of open client connections that have completed their handshake. */
     public int sessionCount() {
         return open.stream().mapToInt(ClusterProxy::sessionCount).sum();
+    }
+
+    /** Returns what watches the event loops. */
+    public StallDetector stalls() {
+        return stalls;
     }
 
     /** Returns the direct memory that the buffers of all connections share. */

@@ -2,38 +2,74 @@ package dev.topoxy.core.server;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
- * Notices that an event loop is late with its work, because it lacks CPU time or the process was paused. Its connections
- * wait as long. Runs on that event loop, until it shuts down.
+ * Notices that an event loop is late with its work, because it is stuck, lacks CPU time, or the process was paused. Its
+ * connections wait as long. Each event loop runs a timer for this until it shuts down. Thread-safe.
  */
-final class StallDetector implements Runnable {
+public final class StallDetector {
 
-    /** The time between two checks, and the shortest stall. */
+    /** The time between two runs of a timer, and the shortest stall. */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final Consumer<Duration> listener;
-    private long lastNanos = System.nanoTime();
-
-    private StallDetector(Consumer<Duration> listener) {
-        this.listener = listener;
-    }
+    private final List<Timer> timers = new ArrayList<>();
+    private final Consumer<Duration> stallListener;
+    private volatile LongConsumer delayListener = nanos -> {};
 
     /** Tells a listener the length of each stall, when it has ended. */
-    static void watch(EventExecutor loop, Consumer<Duration> listener) {
-        var unused = loop.scheduleWithFixedDelay(
-                new StallDetector(listener), INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+    StallDetector(Iterable<EventExecutor> loops, Consumer<Duration> stallListener) {
+        this.stallListener = stallListener;
+        for (EventExecutor loop : loops) {
+            Timer timer = new Timer();
+            timers.add(timer);
+            var unused = loop.scheduleWithFixedDelay(timer, INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        }
     }
 
-    @Override
-    public void run() {
-        long now = System.nanoTime();
-        long late = now - lastNanos - INTERVAL_NANOS;
-        lastNanos = now;
-        if (late >= INTERVAL_NANOS) {
-            listener.accept(Duration.ofNanos(late));
+    /** Sets the listener that gets the delay of each run of a timer, in nanoseconds. It must not block or throw. */
+    public void onDelay(LongConsumer listener) {
+        delayListener = listener;
+    }
+
+    /**
+     * Notes that another thread has run, at least a second after its last call. Unlike a clock, that thread stands still
+     * while the process is paused, collects garbage or gets no CPU time, none of which a restart would cure.
+     */
+    public void countSecond() {
+        timers.forEach(timer -> timer.missedCounts.incrementAndGet());
+    }
+
+    /** Returns for how many {@linkplain #countSecond counted seconds} the slowest event loop has not run its timer. */
+    public Duration stuckFor() {
+        int counts = timers.stream()
+                .mapToInt(timer -> timer.missedCounts.get())
+                .max()
+                .orElse(0);
+        // A whole second only lies between two counts.
+        return Duration.ofSeconds(Math.max(0, counts - 1));
+    }
+
+    private final class Timer implements Runnable {
+
+        private final AtomicInteger missedCounts = new AtomicInteger();
+        private long lastNanos = System.nanoTime();
+
+        @Override
+        public void run() {
+            long now = System.nanoTime();
+            long late = Math.max(0, now - lastNanos - INTERVAL_NANOS);
+            lastNanos = now;
+            missedCounts.set(0);
+            delayListener.accept(late);
+            if (late >= INTERVAL_NANOS) {
+                stallListener.accept(Duration.ofNanos(late));
+            }
         }
     }
 }

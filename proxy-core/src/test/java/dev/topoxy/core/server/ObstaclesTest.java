@@ -8,6 +8,7 @@ import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.core.testkit.BrokerResponses;
 import dev.topoxy.core.testkit.Frames;
 import dev.topoxy.core.testkit.ScriptedBroker;
@@ -131,6 +132,39 @@ class ObstaclesTest {
 
             await().until(() -> stalls.stream().anyMatch(stall -> stall.toSeconds() >= 1));
         }
+    }
+
+    @Test
+    void a_feature_that_throws_while_it_watches_fails_neither_connections_nor_other_features() throws Exception {
+        Feature broken = new Feature() {
+            @Override
+            public List<Filter<?, ?>> filters(ClientConnection connection) {
+                return List.of();
+            }
+
+            @Override
+            public List<Observer> observers(ClientConnection connection) {
+                throw new NoClassDefFoundError("broken");
+            }
+
+            @Override
+            public void connectFailed(Broker broker, String reason) {
+                throw new IllegalStateException("broken");
+            }
+        };
+        long before = ObserverGuard.failures();
+        for (Feature features : List.of(broken, Feature.inOrder(List.of(broken, feature)))) {
+            try (ScriptedBroker broker = ScriptedBroker.responding(request -> BrokerResponses.to(request, Map.of()));
+                    TestProxy proxy = TestProxy.of(List.of(broker.address()), features)) {
+                exchange(proxy.connect(), METADATA);
+                stop(broker);
+                fail(proxy.connect(), API_VERSIONS);
+            }
+        }
+
+        assertThat(brokers).hasSize(1);
+        assertThat(failures).hasSize(1);
+        assertThat(ObserverGuard.failures() - before).isEqualTo(4);
     }
 
     private static ScriptedBroker listing(ScriptedBroker node) throws IOException {

@@ -47,7 +47,7 @@ public final class Applications {
         CRITICAL,
         WARNING,
         RESTORING,
-        /** No problem is known, but nothing shows that records are processed or that none wait. */
+        /** Nothing shows a problem, nor that records are processed or none wait. Or the diagnosis does not work. */
         UNKNOWN,
         HEALTHY
     }
@@ -193,6 +193,9 @@ public final class Applications {
     }
 
     private Status statusOfVisible(String name) {
+        if (!hasVerdict(name)) {
+            return Status.UNKNOWN;
+        }
         Severity worst = problems(name).stream()
                 .map(problem -> problem.kind().severity())
                 .min(Comparator.naturalOrder())
@@ -209,10 +212,15 @@ public final class Applications {
         };
     }
 
+    private boolean hasVerdict(String name) {
+        return diagnosisHealth().whyNoVerdict(name).isEmpty();
+    }
+
     /** Returns why the status of an application is unknown, as sentences for the user. */
     public String whyUnknown(Application application) {
-        return snapshots
-                .shortage()
+        return diagnosisHealth()
+                .whyNoVerdict(application.name())
+                .or(snapshots::shortage)
                 .or(() -> snapshots.whyMembersUnknown(application.name()))
                 .or(() -> whyIncomplete(application.name())
                         .filter(any -> snapshots.fleet().awaitsFirstSummaries()))
@@ -222,7 +230,10 @@ public final class Applications {
     /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */
     public boolean isStopped(Application application) {
         String name = application.name();
-        return ifVisible(name, () -> snapshots.knowsMembers(name) && Diagnosis.isStopped(application), false);
+        return ifVisible(
+                name,
+                () -> hasVerdict(name) && snapshots.knowsMembers(name) && Diagnosis.isStopped(application),
+                false);
     }
 
     /** Returns the problems of an application, the leading one first. They name no hidden application. */
@@ -260,7 +271,7 @@ public final class Applications {
     public boolean isLagNormal(String name) {
         if (ignoredProblems(name).stream().anyMatch(problem -> problem.kind().delaysOthers())) {
             return true;
-        } else if (!problems.isWorking(name)) {
+        } else if (!problems.isWorking(name) || !hasVerdict(name)) {
             return false;
         }
         GroupOffsets offsets = offsetsHere(name);
@@ -293,6 +304,10 @@ public final class Applications {
                 .flatMap(problem -> diagnostician.texts().of(name, problem).stream())
                 .map(problem -> groups.isRestricted() ? problem.restrictedTo(groups::shows) : problem)
                 .toList();
+    }
+
+    public DiagnosisHealth diagnosisHealth() {
+        return diagnostician.health();
     }
 
     /** Returns when this process began to diagnose the cluster. */

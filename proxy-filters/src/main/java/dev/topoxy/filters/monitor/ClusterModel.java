@@ -141,10 +141,12 @@ public final class ClusterModel implements Feature, AutoCloseable {
         snapshots.offsets().ledgers().keepIn(checkpoints);
         diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
-        diagnoses.repeat(() -> Application.INTERVAL, () -> {
-            waits.sample();
-            diagnostician.tick();
-        });
+        diagnoses.repeat(
+                () -> Application.INTERVAL,
+                () -> diagnostician.health().measure(() -> {
+                    waits.sample();
+                    diagnostician.tick();
+                }));
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
         brokerChecks.repeat(() -> Application.INTERVAL, () -> {
             // An application that has died of an outage no longer asks which brokers run.

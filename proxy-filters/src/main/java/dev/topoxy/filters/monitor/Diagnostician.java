@@ -40,6 +40,7 @@ final class Diagnostician {
     private final Checkpoints checkpoints;
     private final SteadyTexts texts;
     private final Instant startedAt;
+    private final DiagnosisHealth health;
 
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
@@ -64,6 +65,7 @@ final class Diagnostician {
         timelines = new TimelineRecorder(share, runner);
         texts = new SteadyTexts(share, runner.clock()::nanoTime);
         startedAt = runner.clock().instant();
+        health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
         versionUpdates = runner.newQueue("versions-" + cluster);
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
@@ -75,7 +77,13 @@ final class Diagnostician {
     }
 
     RiskReport risks(Application application) {
-        return risks.map(checks -> checks.report(application)).orElse(RiskReport.NONE);
+        return risks.map(checks -> health.attempt(application.name(), () -> checks.report(application))
+                        .orElse(RiskReport.FAILED))
+                .orElse(RiskReport.NONE);
+    }
+
+    DiagnosisHealth health() {
+        return health;
     }
 
     SteadyTexts texts() {
@@ -113,17 +121,19 @@ final class Diagnostician {
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
 
         Set<String> working = new HashSet<>();
+        Set<String> failed = new HashSet<>();
         for (String name : names) {
-            Application application = snapshots.advance(name);
-            diagnose(application, lineage);
-            risks.ifPresent(checks -> checks.note(application));
-            if (problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries()) {
+            Optional<Boolean> works = health.attempt(name, () -> diagnose(name, lineage));
+            if (works.isEmpty()) {
+                failed.add(name);
+            } else if (works.get()) {
                 working.add(name);
             }
         }
         offsets.askBrokers();
         risks.ifPresent(RiskChecks::askBrokers);
         problems.working(working);
+        health.completed(failed);
         timelines.save();
         checkpoints.save(names);
     }
@@ -134,8 +144,9 @@ final class Diagnostician {
         return names;
     }
 
-    private void diagnose(Application application, Lineage lineage) {
-        String name = application.name();
+    /** Updates the problems and the timeline of an application, and returns whether it evidently works. */
+    private boolean diagnose(String name, Lineage lineage) {
+        Application application = snapshots.advance(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
         found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
         if (offsets.isOnlyListed(name)) {
@@ -151,6 +162,8 @@ final class Diagnostician {
         application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
         fleet.groups().restoring(name, restoring);
+        risks.ifPresent(checks -> checks.note(application));
+        return problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries();
     }
 
     private Set<String> changelogsThatKeepTooLittle(Application application) {

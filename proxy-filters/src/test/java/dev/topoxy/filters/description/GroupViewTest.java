@@ -187,7 +187,7 @@ class GroupViewTest {
         answer.setErrorCode(Errors.NONE.code());
         member.send(group.push("m1"), 0).join();
         assertThat(view().rejection()).isEmpty();
-        // NEW
+        assertThat(view().storedByBroker()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -14,6 +15,16 @@ import java.util.function.Predicate;
 public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
 
     public static final RiskReport NONE = new RiskReport(List.of(), List.of());
+
+    /** The report on an application for which a rule has thrown an exception. */
+    public static final RiskReport FAILED = new RiskReport(
+            List.of(),
+            List.of(new NotChecked(
+                    Cause.UNCERTAIN,
+                    List.of(Kind.values()),
+                    List.of(),
+                    "Topoxy's check of this application has failed. Look for an exception in Topoxy's log.",
+                    Optional.empty())));
 
     public RiskReport {
         risks = risks.stream().sorted(Risk.WORST_FIRST).toList();

@@ -80,6 +80,7 @@ public enum Patience {
     FAILOVER(Duration.ofMinutes(1), "A failover that would restore state for longer is a risk."),
 
     // Problems.
+    VERDICT(Duration.ofMinutes(1), "All applications are unknown if Topoxy has not completed a diagnosis."),
     RECOVERY(Duration.ofSeconds(10), "A problem that is no longer found has ended."),
     RELAPSE(
             Duration.ofMinutes(2),

@@ -1,0 +1,44 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.core.wire.MalformedFrameException;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the failures of code that only watches from the traffic, and logs and counts them. Thread-safe. */
+public final class ObserverGuard {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(Observers.class), Duration.ofMinutes(1));
+    private static final LongAdder FAILURES = new LongAdder();
+
+    private ObserverGuard() {}
+
+    /** Returns how often an observer has failed in this process. */
+    public static long failures() {
+        return FAILURES.sum();
+    }
+
+    /** Runs an observation. Code that runs for each request must not allocate, and calls {@link #failed} itself. */
+    static void run(String subject, Runnable observation) {
+        try {
+            observation.run();
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            failed(subject, e);
+        }
+    }
+
+    static void failed(ApiKeys api, Throwable failure) {
+        // It is up to the broker to reject an invalid request.
+        if (!(failure instanceof MalformedFrameException)) {
+            failed(api.name(), failure);
+        }
+    }
+
+    private static void failed(String subject, Throwable failure) {
+        FAILURES.increment();
+        log.warn(subject, "An observer of {} failed. Clients were not affected.", subject, failure);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.topoxy.filters.monitor;
+
+import dev.topoxy.core.log.LogText;
+import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.Patience;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows whether the diagnosis of a cluster works. One thread diagnoses. Readers take no lock, so they also get an answer
+ * while that thread hangs.
+ */
+public final class DiagnosisHealth {
+
+    private static final RateLimitedLog log =
+            new RateLimitedLog(LoggerFactory.getLogger(DiagnosisHealth.class), Duration.ofMinutes(10));
+
+    private final String cluster;
+    private final LongSupplier nanoTime;
+    private final LongAdder failures = new LongAdder();
+    private volatile Duration duration = Duration.ZERO;
+    private volatile long completedNanos;
+    private volatile Set<String> failed = Set.of();
+
+    DiagnosisHealth(String cluster, LongSupplier nanoTime) {
+        this.cluster = cluster;
+        this.nanoTime = nanoTime;
+        completedNanos = nanoTime.getAsLong();
+    }
+
+    /** Runs one tick of the monitor, and records its duration and its failure. */
+    public void measure(Runnable tick) {
+        long start = nanoTime.getAsLong();
+        try {
+            tick.run();
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            report("its applications", e);
+        }
+        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
+    }
+
+    /** Applies rules to one application, on any thread. If they throw, logs and counts that, and returns empty. */
+    <T> Optional<T> attempt(String application, Supplier<T> rules) {
+        try {
+            return Optional.of(rules.get());
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            report(LogText.quoted(application), e);
+            return Optional.empty();
+        }
+    }
+
+    private void report(String subject, Throwable failure) {
+        failures.increment();
+        log.warn(
+                cluster + failure.getClass().getName(),
+                "Cluster '{}': the diagnosis of {} failed. Clients are not affected. Please report this error.",
+                cluster,
+                subject,
+                failure);
+    }
+
+    /** Records that all applications have a new verdict, except those whose diagnosis has failed. */
+    void completed(Set<String> failedApplications) {
+        failed = failedApplications;
+        completedNanos = nanoTime.getAsLong();
+    }
+
+    /** Returns why the last verdict on an application no longer counts, as sentences for the user. */
+    Optional<String> whyNoVerdict(String application) {
+        if (Patience.VERDICT.isOverAfter(age())) {
+            return Optional.of("Topoxy has not completed a diagnosis for " + HumanReadable.duration(age())
+                    + ", so what it shows may be out of date. Check its log, and restart it if this lasts.");
+        }
+        return failed.contains(application)
+                ? Optional.of("Topoxy's diagnosis of this application has failed, so what it shows may be out of date."
+                        + " Look for an exception in Topoxy's log.")
+                : Optional.empty();
+    }
+
+    /** Returns how long the last tick took. */
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Returns the time since the last complete diagnosis, or since the start if there was none. */
+    public Duration age() {
+        return Duration.ofNanos(nanoTime.getAsLong() - completedNanos);
+    }
+
+    public long failures() {
+        return failures.sum();
+    }
+}
