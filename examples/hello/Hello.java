@@ -30,7 +30,7 @@ public final class Hello {
 
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(TOPIC, Consumed.with(Serdes.String(), Serdes.String()).withName("names"))
-                .foreach((key, name) -> System.out.println("Hello, " + name), Named.as("greet"));
+                .foreach((key, name) -> System.out.println("Hello, " + name), Named.as("print"));
 
         KafkaStreams streams = new KafkaStreams(builder.build(), settings);
         streams.setStateListener((now, before) -> System.out.println("topoxy-hello: " + now));

@@ -20,6 +20,7 @@ import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -150,6 +151,30 @@ class CommandsIT {
     @Test
     void the_start_commands_start_a_proxy() {
         ExampleKind.START.texts().forEach(this::assertStartsAndStops);
+    }
+
+    @Test
+    void three_commands_lead_to_a_description_that_the_tool_of_kafka_reads_back() {
+        shell.export("KAFKA_HOME", ".");
+        // Kafka's archive has the libraries of the broker, the tools and Streams in one directory.
+        shell.export("STREAMS_LIBS", KafkaArtifacts.streamsClassPath(KafkaArtifacts.V4_4));
+        shell.run("mkdir libs; IFS=:; ln -s $KAFKA_LIBS libs; ln -sf $STREAMS_LIBS libs");
+        List<Example> steps = ExampleKind.FIRST_DESCRIPTION.examples();
+        assertThat(steps).hasSize(2);
+        Example application = steps.get(0);
+        Example tool = steps.get(1);
+
+        startProxy(Example.find("docs/kip-1331.md", "bin/topoxy --"));
+        ChildJvm hello =
+                shell.startServer(application.text(), application.output().strip());
+
+        shell.expect(tool.text(), tool.outputPattern());
+
+        // Other tests would discover the group.
+        hello.stop();
+        shell.expect(
+                "kafka-streams-groups.sh --bootstrap-server broker1:9092 --delete --group topoxy-hello || true",
+                "was successful");
     }
 
     @Test
