@@ -17,11 +17,10 @@ import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +129,7 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
 
     /** Returns the features that serve descriptions from a store. */
     static Feature descriptions(TopologyDescriptionService store) {
-        GroupRegistry groups = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
+        StreamsGroups groups = new StreamsGroups(HeapShare.unlimited(), System::nanoTime);
         var filters = new TopologyDescriptionFilters(
                 store,
                 TopologyDescriptionSettings.memory(),

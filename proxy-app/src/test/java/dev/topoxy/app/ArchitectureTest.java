@@ -25,12 +25,15 @@ import com.tngtech.archunit.library.GeneralCodingRules;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.HeapMetrics;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.ClusterModel;
+import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.RollingDeployments;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.ClusterModel;
+import dev.topoxy.filters.monitor.Monitor;
 import dev.topoxy.filters.monitor.judge.diagnosis.ProblemTracker;
 import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
@@ -66,6 +69,8 @@ class ArchitectureTest {
         }
     }
 
+    private static final String MONITOR = "dev.topoxy.filters.monitor..";
+
     private static final String TIME_OR_THREADS = String.join(
             "|",
             "java.lang.System.(nanoTime|currentTimeMillis)\\(\\)",
@@ -93,6 +98,18 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("dev.topoxy.app..");
+
+    @ArchTest
+    static final ArchRule only_the_model_of_a_cluster_joins_the_monitor_to_other_features = noClasses()
+            .that()
+            .resideInAnyPackage("dev.topoxy.filters..", "dev.topoxy.plugin..")
+            .and()
+            .resideOutsideOfPackage(MONITOR)
+            .and()
+            .doNotBelongToAnyOf(ClusterModel.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(MONITOR, "dev.topoxy.filters");
 
     /** The base class for plugins shares the tracking of pushes with the built-in stores. */
     @ArchTest
@@ -124,28 +141,30 @@ class ArchitectureTest {
     @ArchTest
     static void each_feature_only_depends_on_those_below_it(JavaClasses classes) {
         List<String> topDown = Stream.of(
-                        "alert",
-                        "cluster",
-                        "timeline",
-                        "risk",
-                        "diagnosis",
-                        "application",
-                        "version",
-                        "discovery",
-                        "restore",
-                        "checkpoint",
-                        "fleet",
+                        "monitor.report.alert",
+                        "monitor",
+                        "monitor.report.timeline",
+                        "monitor.judge.risk",
+                        "monitor.judge.diagnosis",
+                        "monitor.model.application",
+                        "monitor.model.discovery",
+                        "monitor.model.restore",
+                        "monitor.share.checkpoint",
+                        "monitor.share.fleet",
+                        "monitor.share.transport",
+                        "monitor.observe.telemetry",
+                        "monitor.observe.activity",
+                        "monitor.observe.offset",
+                        "monitor.observe.broker",
+                        "monitor.observe.traffic",
+                        "monitor.observe.group..",
+                        "coordinator..",
                         "deploy",
-                        "description",
-                        "telemetry",
-                        "activity",
-                        "offset",
-                        "broker",
-                        "traffic",
-                        "group",
-                        "topology",
+                        "description..",
+                        "group..",
+                        "topology..",
                         "support")
-                .map(name -> "dev.topoxy.filters." + name + "..")
+                .map(name -> "dev.topoxy.filters." + name)
                 .toList();
         for (int i = 1; i < topDown.size(); i++) {
             noClasses()
@@ -162,26 +181,13 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule the_model_takes_all_time_and_threads_from_its_runner = noClasses()
             .that()
-            .resideInAnyPackage(Stream.of(
-                            "alert",
-                            "cluster",
-                            "timeline",
-                            "risk",
-                            "diagnosis",
-                            "application",
-                            "version",
-                            "discovery",
-                            "restore",
-                            "checkpoint",
-                            "fleet",
-                            "telemetry",
-                            "activity",
-                            "offset",
-                            "broker",
-                            "traffic",
-                            "group")
-                    .map(name -> "dev.topoxy.filters." + name + "..")
-                    .toArray(String[]::new))
+            .resideInAnyPackage(
+                    "dev.topoxy.filters",
+                    MONITOR,
+                    "dev.topoxy.filters.coordinator.version",
+                    "dev.topoxy.filters.group..")
+            .and()
+            .resideOutsideOfPackage("..monitor.share.transport")
             .should()
             .accessTargetWhere(DescribedPredicate.describe(
                     "it is the time of the system, or starts a thread",
@@ -197,6 +203,9 @@ class ArchitectureTest {
                     "know all applications",
                     type -> Stream.of(
                                     ClusterModel.class,
+                                    Coordinator.class,
+                                    Monitor.class,
+                                    StreamsGroups.class,
                                     Fleet.class,
                                     GroupRegistry.class,
                                     Traffic.class,
@@ -249,7 +258,8 @@ class ArchitectureTest {
     static void the_documentation_describes_the_packages_and_classes_that_exist(JavaClasses classes)
             throws IOException {
         String page = Files.readString(Path.of("..", "docs", "architecture.md"));
-        for (String module : List.of("dev.topoxy.core", "dev.topoxy.filters", "dev.topoxy.app")) {
+        for (String module :
+                List.of("dev.topoxy.core", "dev.topoxy.filters", "dev.topoxy.filters.monitor", "dev.topoxy.app")) {
             Set<String> documented = new TreeSet<>();
             page.lines()
                     .dropWhile(line -> !line.startsWith("| package of `" + module + "`"))
@@ -259,7 +269,7 @@ class ArchitectureTest {
             Set<String> packages = classes.stream()
                     .map(JavaClass::getPackageName)
                     .filter(name -> name.startsWith(module + "."))
-                    .map(name -> name.split("\\.", -1)[3])
+                    .map(name -> name.substring(module.length() + 1).split("\\.", -1)[0])
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(documented).isNotEmpty();
             assertThat(documented).containsExactlyElementsOf(packages);

@@ -77,7 +77,7 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
                                 .map(HostPort::parse)
                                 .toList()),
                         0,
-                        Feature.inOrder(List.of(topologies, telemetry.feature(topologies.groups()::mayHaveMember))),
+                        Feature.inOrder(List.of(topologies, telemetry.feature(topologies.registry::mayHaveMember))),
                         RelayListener.NONE)),
                 tls);
     }

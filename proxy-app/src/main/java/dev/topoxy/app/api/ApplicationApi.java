@@ -96,6 +96,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                 groups.cluster(),
                 found.size(),
                 groups.isLoaded() && gaps.isEmpty(),
+                !cluster.isMonitored(),
                 counts,
                 page,
                 cluster.sharedProblems().stream()
@@ -121,6 +122,15 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         return cluster.find(name).orElseThrow(() -> unknown(cluster.whyIncomplete(name)));
     }
 
+    /** Returns the applications for an endpoint that has nothing to show without the monitor. */
+    private Applications monitored(AdminRequest request) {
+        Applications cluster = clusters.applications(request);
+        if (!cluster.isMonitored()) {
+            throw HttpException.notFound(Applications.MONITORING_OFF);
+        }
+        return cluster;
+    }
+
     private static HttpException unknown(Optional<String> missing) {
         return HttpException.notFound("There is no such application"
                 + missing.map(reason -> " so far. " + reason).orElse("."));
@@ -135,7 +145,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
     private TimelineReport timeline(AdminRequest request) {
         int most = (int) Timeline.LENGTH.toMinutes();
         Duration length = Duration.ofMinutes(request.number("minutes", most, 1, most));
-        Applications cluster = clusters.applications(request);
+        Applications cluster = monitored(request);
         String name = request.argument("application");
         cluster.demand(name);
         Optional<String> gap = cluster.whyIncomplete(name);
@@ -149,7 +159,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
 
     private History history(AdminRequest request) {
         int minutes = request.number("minutes", HISTORY_MINUTES, 1, HISTORY_MINUTES);
-        MetricsHistory history = find(clusters.applications(request), request.argument("application"))
+        MetricsHistory history = find(monitored(request), request.argument("application"))
                 .history()
                 .orElseThrow(() -> HttpException.notFound("Neither offsets nor metrics of the application are known."));
         int count = (int) Duration.ofMinutes(minutes).dividedBy(history.interval());

@@ -211,7 +211,7 @@ public record ApplicationDetails(
         }
     }
 
-    record NewVersion(
+    public record NewVersion(
             @JsonUnwrapped ApplicationList.NewVersion summary,
             List<String> oldMembers,
             List<String> oldInstances,

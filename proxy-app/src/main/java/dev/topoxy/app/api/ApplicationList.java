@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One page of the applications of a cluster, most urgent first.
  *
  * @param complete whether the description store has been read, and there are no shortages
+ * @param monitoringOff whether only topologies and deployments are known
  * @param counts number of applications with each status
  * @param sharedProblems problems of the brokers or of Topoxy that lead in several applications, on any page
  * @param rejectedClients clients that the brokers keep out, and that are not known to be members
@@ -30,6 +31,7 @@ public record ApplicationList(
         String cluster,
         int total,
         boolean complete,
+        @JsonInclude(Include.NON_DEFAULT) boolean monitoringOff,
         Map<String, Integer> counts,
         List<Item> applications,
         @JsonInclude(Include.NON_EMPTY) List<Shared> sharedProblems,
@@ -86,7 +88,7 @@ public record ApplicationList(
         }
     }
 
-    record NewVersion(
+    public record NewVersion(
             String state,
             boolean switchesProtocol,
             @Nullable Integer version,

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The properties of an application that both lists and details show.
  *
  * @param whyUnknown present if the status is unknown
+ * @param monitoringOff whether only its topology and deployments are known
  * @param caughtUpInMs present while it is behind and catches up
  * @param ignoredProblems those that the configuration declares normal
  * @param partitionStates number of partitions in each state that occurs
@@ -33,6 +34,7 @@ public record ApplicationSummary(
         String application,
         String status,
         @Nullable String whyUnknown,
+        @JsonInclude(Include.NON_DEFAULT) boolean monitoringOff,
         @JsonInclude(Include.NON_DEFAULT) boolean stopped,
         @Nullable String kind,
         @Nullable String protocol,
@@ -94,7 +96,8 @@ public record ApplicationSummary(
         }
     }
 
-    record Version(int number, Instant storedAt, @Nullable String origin) {}
+    public record Version(
+            int number, Instant storedAt, @Nullable String origin) {}
 
     /**
      * A problem of the application.
@@ -155,6 +158,7 @@ public record ApplicationSummary(
                 application.name(),
                 Records.word(status),
                 status == Applications.Status.UNKNOWN ? cluster.whyUnknown(application) : null,
+                !cluster.isMonitored(),
                 cluster.isStopped(application),
                 cluster.kind(application).map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),

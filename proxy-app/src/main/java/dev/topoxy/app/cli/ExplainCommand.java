@@ -63,14 +63,21 @@ final class ExplainCommand extends Command {
         Optional<JsonNode> details = client.find(path).map(AdminClient::json);
         Optional<JsonNode> timeline =
                 client.find(path + "/timeline?minutes=" + minutes).map(AdminClient::json);
+        if (details.filter(known -> known.path("monitoringOff").asBoolean()).isPresent()) {
+            return json
+                    ? AdminClient.text(JsonNodeFactory.instance.objectNode().set("application", details.get()))
+                    : Explanation.withoutMonitoring(cluster, client.read(details.get(), ApplicationDetails.class));
+        }
         if (timeline.isEmpty()) {
             // Fails with a better message if it is the cluster that is unknown.
-            client.get(applications + "?limit=1");
+            JsonNode list = AdminClient.json(client.get(applications + "?limit=1"));
+            String hint = list.path("monitoringOff").asBoolean()
+                    ? "monitor.applications is false, so it only knows those that 'topoxy groups' lists"
+                    : "'topoxy top --once' lists the applications";
             throw CommandException.failure(
                     details.isPresent()
                             ? "the proxy has no timelines: upgrade it"
-                            : "the proxy does not know application " + LogText.quoted(name)
-                                    + ": 'topoxy top --once' lists the applications");
+                            : "the proxy does not know application " + LogText.quoted(name) + ": " + hint);
         }
         if (json) {
             ObjectNode both = JsonNodeFactory.instance.objectNode();

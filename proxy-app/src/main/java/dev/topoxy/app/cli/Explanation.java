@@ -68,7 +68,7 @@ final class Explanation {
             known.shortages().forEach(shortage -> text.lines.paragraph("", shortage));
             text.problems(known.summary().problems());
             text.ignored(known.summary().ignoredProblems());
-            text.rejection(known.descriptionRejected());
+            rejection(known.descriptionRejected(), text.lines);
             text.risks(known);
             text.members(known.members());
             ActivityText.write(known, text.lines);
@@ -77,6 +77,30 @@ final class Explanation {
         });
         text.events();
         return text.lines.toString();
+    }
+
+    /** Returns what the coordinator alone knows about an application. */
+    static String withoutMonitoring(String cluster, ApplicationDetails details) {
+        ApplicationSummary summary = details.summary();
+        PlainText lines = new PlainText();
+        lines.add("Application %s in cluster %s".formatted(summary.application(), cluster));
+        lines.add("Status: " + summary.statusText());
+        lines.paragraph(INDENT, Objects.toString(summary.whyUnknown(), ""));
+        lines.add("");
+        lines.add("Topology: "
+                + Optional.ofNullable(summary.version())
+                        .map(version -> "version %d, stored on %s at %s UTC"
+                                .formatted(
+                                        version.number(),
+                                        DAY.format(version.storedAt()),
+                                        CLOCK.format(version.storedAt())))
+                        .orElse("no description is stored"));
+        Optional.ofNullable(details.deployment()).ifPresent(next -> {
+            lines.add("Deployment of a new version: " + next.summary().state());
+            lines.paragraph(INDENT, Objects.toString(next.reason(), ""));
+        });
+        rejection(details.descriptionRejected(), lines);
+        return lines.toString();
     }
 
     private void problems(List<Finding> problems) {
@@ -116,7 +140,7 @@ final class Explanation {
         }
     }
 
-    private void rejection(@Nullable String reason) {
+    private static void rejection(@Nullable String reason, PlainText lines) {
         if (reason != null) {
             lines.add("");
             lines.add("The latest topology description was rejected");

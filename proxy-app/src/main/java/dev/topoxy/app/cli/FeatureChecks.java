@@ -57,7 +57,11 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
         }
         return cluster.telemetry().isPresent()
                 ? Finding.yes(subject, "Topoxy collects them")
-                : Finding.no(subject, "nobody collects them", "set telemetry.enabled to true")
+                : Finding.no(
+                                subject,
+                                "nobody collects them",
+                                "set " + (cluster.monitors() ? "telemetry.enabled" : "monitor.applications")
+                                        + " to true")
                         .requiredIf(false);
     }
 

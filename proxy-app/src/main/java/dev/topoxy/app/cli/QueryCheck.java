@@ -21,6 +21,10 @@ record QueryCheck(ClusterConfig cluster, Admin admin) {
     private static final int MAX_GROUPS = 500;
 
     Finding finding() throws InterruptedException {
+        if (!cluster.monitors()) {
+            return Finding.no(SUBJECT, "monitoring is off", "set monitor.applications to true")
+                    .requiredIf(false);
+        }
         Finding finding =
                 cluster.queries() ? rights() : Finding.no(SUBJECT, "they are turned off", "set broker.queries to true");
         return finding.requiredIf(cluster.discover());

@@ -27,7 +27,12 @@ public final class RunOptions {
 
     /** The usual values by option name, for shell completion. */
     static final Map<String, List<String>> CHOICES = Map.of(
-            "topology-plugin", List.of("memory", "file", "kafka", "none"), "client-login", List.of("own", "shared"));
+            "topology-plugin",
+            List.of("memory", "file", "kafka", "none"),
+            "client-login",
+            List.of("own", "shared"),
+            "monitor-applications",
+            List.of("true", "false"));
 
     private static final Options ALL = define();
 

@@ -6,6 +6,7 @@ import dev.topoxy.app.api.ApplicationSummary;
 import dev.topoxy.app.api.ApplicationSummary.Finding;
 import dev.topoxy.app.api.ApplicationSummary.TaskCount;
 import dev.topoxy.app.api.MemberDetails;
+import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,10 +44,17 @@ final class TopScreen {
         int nameWidth = nameWidth(applications.stream().map(ApplicationSummary::application), width);
         List<String> lines = new ArrayList<>();
         lines.add(list.cluster() + ": " + list.total() + " application" + (list.total() == 1 ? "" : "s") + counts);
-        lines.add(list.shortages().isEmpty() ? "" : "Numbers may be incomplete. " + String.join(" ", list.shortages()));
+        lines.add(notice(list));
         lines.add(ROW.formatted(" ", column("APPLICATION", nameWidth), "IN/S", "BEHIND", "TASKS", "PROBLEM"));
         applications.forEach(application -> lines.add(row(application, nameWidth)));
         return fitted(lines, width);
+    }
+
+    private static String notice(ApplicationList list) {
+        if (list.monitoringOff()) {
+            return Applications.MONITORING_OFF;
+        }
+        return list.shortages().isEmpty() ? "" : "Numbers may be incomplete. " + String.join(" ", list.shortages());
     }
 
     private static String row(ApplicationSummary application, int nameWidth) {

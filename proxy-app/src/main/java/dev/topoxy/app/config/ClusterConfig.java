@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param topologyDescription empty if topology descriptions are disabled
  * @param topologyChanges deployments of changed topologies
  * @param openLineage the data catalog that gets descriptions, if any
+ * @param monitors whether applications are monitored. If not, telemetry, queries and discovery are off too.
  * @param telemetry empty if Topoxy does not request metrics from clients
  * @param queries whether Topoxy asks the brokers for offsets itself
  * @param discover whether Topoxy also lists the applications that do not connect through it
@@ -35,6 +36,7 @@ public record ClusterConfig(
         Optional<TopologyDescriptionSettings> topologyDescription,
         TopologyChangeSettings topologyChanges,
         Optional<OpenLineageSettings> openLineage,
+        boolean monitors,
         Optional<TelemetrySettings> telemetry,
         boolean queries,
         boolean discover,

@@ -66,7 +66,13 @@ final class ClusterSection {
             "0",
             "Maximum number of open client connections to this cluster. `0` means no limit.");
 
-    private static final ConfigKey<Boolean> QUERIES = ConfigKey.of(
+    static final ConfigKey<Boolean> MONITOR = ConfigKey.of(
+            "monitor.applications",
+            Types.BOOLEAN,
+            "true",
+            "Whether Topoxy watches applications for lag, problems and risks. Topology descriptions and deployments"
+                    + " also work [without monitoring](operations.md#without-monitoring).");
+    static final ConfigKey<Boolean> QUERIES = ConfigKey.of(
             "broker.queries",
             Types.BOOLEAN,
             "true",
@@ -163,6 +169,7 @@ final class ClusterSection {
                     LISTEN,
                     ADVERTISED,
                     MAX_CONNECTIONS,
+                    MONITOR,
                     QUERIES,
                     DISCOVER,
                     EXPORT_DISCOVERED,
@@ -203,12 +210,13 @@ final class ClusterSection {
         }
         Optional<ListenSettings> listener = readListener(cluster, listen, advertised);
         int maxConnections = cluster.getOrDefault(MAX_CONNECTIONS);
-        boolean queries = cluster.getOrDefault(QUERIES);
-        boolean discover = cluster.getOrDefault(DISCOVER);
+        boolean monitors = cluster.getOrDefault(MONITOR);
+        boolean queries = monitors && cluster.getOrDefault(QUERIES);
+        boolean discover = monitors && cluster.getOrDefault(DISCOVER);
         if (discover && !queries) {
             cluster.error(DISCOVER, "needs Topoxy's own queries: remove broker.queries, or set it to true");
         }
-        boolean exportDiscovered = cluster.getOrDefault(EXPORT_DISCOVERED);
+        boolean exportDiscovered = monitors && cluster.getOrDefault(EXPORT_DISCOVERED);
         if (exportDiscovered && !discover) {
             cluster.error(EXPORT_DISCOVERED, "needs discovered applications: add --discover, or set discover to true");
         }
@@ -238,7 +246,8 @@ final class ClusterSection {
                         descriptions,
                         changes,
                         openLineage,
-                        telemetry,
+                        monitors,
+                        monitors ? telemetry : Optional.empty(),
                         queries,
                         discover,
                         exportDiscovered,

@@ -8,6 +8,7 @@ public enum CommandLineSetting {
     LISTEN("--listen", "HOST:PORT", "Address for clients. Default: 127.0.0.1:19092"),
     ADVERTISED("--advertised", "HOST:PORT", "Address that clients connect to, if it differs."),
     BROKER_PORTS("--broker-ports", "FIRST-LAST", "One port per broker, starting with node 0."),
+    MONITOR("--monitor-applications", "BOOLEAN", "false: only topologies and deployments."),
     DISCOVER("--discover", "", "List all Streams applications of the cluster."),
     EXPORT_DISCOVERED("--export-discovered", "", "Export their lag to Prometheus, too."),
     MODE("--mode", "MODE", "gateway (default), sidecar, or viewer of others."),
@@ -55,6 +56,7 @@ public enum CommandLineSetting {
             case LISTEN -> ClusterSection.LISTEN;
             case ADVERTISED -> ClusterSection.ADVERTISED;
             case BROKER_PORTS -> ClusterSection.PORTS;
+            case MONITOR -> ClusterSection.MONITOR;
             case DISCOVER -> ClusterSection.DISCOVER;
             case EXPORT_DISCOVERED -> ClusterSection.EXPORT_DISCOVERED;
             case MODE -> ProxySection.MODE;
@@ -69,7 +71,7 @@ public enum CommandLineSetting {
     /** The section that contains {@link #key}. */
     Section section() {
         return switch (this) {
-            case BOOTSTRAP_SERVERS, LISTEN, ADVERTISED, DISCOVER, EXPORT_DISCOVERED -> ClusterSection.SECTION;
+            case BOOTSTRAP_SERVERS, LISTEN, ADVERTISED, MONITOR, DISCOVER, EXPORT_DISCOVERED -> ClusterSection.SECTION;
             case COMMAND_CONFIG, CLIENT_LOGIN -> UpstreamSection.SECTION;
             case MODE -> ProxySection.SECTION;
             case BROKER_PORTS -> ClusterSection.BROKERS;

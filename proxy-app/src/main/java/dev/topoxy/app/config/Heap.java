@@ -5,14 +5,15 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take 55 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
+ * The division of the heap. All shares together take up to 60 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
  * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
  * input.
  *
  * @param connections connections with their filters and pending requests
  * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions
  * @param observers copies of the frames that observers get
- * @param groups groups, their members, waiting versions and problems
+ * @param coordinator streams groups, requests for their descriptions, and waiting versions
+ * @param groups the monitor's groups, with their members, offsets and problems
  * @param store descriptions that are stored in memory, and the index of those in a directory or topic
  * @param telemetry metrics that clients have reported, and their recent history
  * @param admin requests to the admin port, and its caches
@@ -21,6 +22,7 @@ public record Heap(
         HeapShare connections,
         HeapShare requests,
         HeapShare observers,
+        HeapShare coordinator,
         HeapShare groups,
         HeapShare store,
         HeapShare telemetry,
@@ -42,6 +44,10 @@ public record Heap(
                 new HeapShare("requests", (viewer ? 1 : 16) * percent, "Large requests wait, or get a retriable error"),
                 new HeapShare("observers", percent, "Large requests are relayed, but not observed"),
                 new HeapShare(
+                        "coordinator",
+                        (viewer ? 1 : 5) * percent,
+                        "Descriptions and deployments of some groups may be delayed"),
+                new HeapShare(
                         "groups",
                         (viewer ? 27 : 10) * percent,
                         "Groups and members may be missing until their next heartbeat"),
@@ -51,7 +57,7 @@ public record Heap(
     }
 
     public List<HeapShare> shares() {
-        return List.of(connections, requests, observers, groups, store, telemetry, admin);
+        return List.of(connections, requests, observers, coordinator, groups, store, telemetry, admin);
     }
 
     /** Returns the effect and the fix for each share that has been full during the last minute. */

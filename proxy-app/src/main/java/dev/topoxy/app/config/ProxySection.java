@@ -216,6 +216,8 @@ final class ProxySection {
             webhook.warn(
                     "each sidecar of an application sends the same messages, and none does after they have all stopped: set the webhook only in a viewer");
         }
+        clusters.forEach(cluster ->
+                cluster.config().ifPresent(config -> MonitorWarnings.check(cluster.reader(), config, alerts)));
         environment
                 .getOrDefault(WARNINGS_VARIABLE, "")
                 .lines()

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** The settings for client metrics. */
 final class TelemetrySection {
 
-    private static final ConfigKey<Boolean> ENABLED = ConfigKey.of(
+    static final ConfigKey<Boolean> ENABLED = ConfigKey.of(
             "enabled", Types.BOOLEAN, "true", "Whether Topoxy requests metrics from clients if the brokers do not.");
     private static final ConfigKey<Duration> INTERVAL = ConfigKey.of(
             "interval.ms",

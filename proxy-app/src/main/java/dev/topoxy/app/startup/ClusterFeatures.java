@@ -7,6 +7,7 @@ import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.ServedApplications;
 import dev.topoxy.app.metrics.DeploymentMetrics;
+import dev.topoxy.app.metrics.DiagnosisMetrics;
 import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RelayMetrics;
@@ -21,15 +22,17 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.server.ClusterSettings;
+import dev.topoxy.filters.ClusterModel;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.ReloadableService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.ClusterModel;
-import dev.topoxy.filters.monitor.ModelSettings;
-import dev.topoxy.filters.monitor.ModelSetup;
+import dev.topoxy.filters.monitor.MonitorSettings;
+import dev.topoxy.filters.monitor.MonitorSetup;
 import dev.topoxy.filters.monitor.model.discovery.BrokerClientConnector;
 import dev.topoxy.filters.monitor.observe.offset.AdminConnection;
 import dev.topoxy.filters.monitor.observe.offset.AdminQueries;
@@ -38,6 +41,7 @@ import dev.topoxy.filters.monitor.report.alert.AlertSettings;
 import dev.topoxy.filters.monitor.report.alert.Webhooks;
 import dev.topoxy.filters.monitor.share.transport.FleetTopic;
 import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.Collections;
@@ -57,7 +61,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     /** The features as the relay sees them. It replaces the connections of a cluster when these settings change. */
     private record Wiring(
-            ClusterFeatures cluster, Optional<TopologyDescriptionSettings> descriptions, Optional<Duration> interval)
+            ClusterFeatures cluster,
+            Optional<TopologyDescriptionSettings> descriptions,
+            boolean monitors,
+            Optional<Duration> interval)
             implements Feature {
 
         @Override
@@ -92,6 +99,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private final TopologyMetrics topologyMetrics;
     private final TelemetryMetrics telemetryMetrics;
     private final ClusterModel model;
+    private final Coordinator coordinator;
     private final Webhooks webhooks;
     private final AdminConnection brokers;
     private final ReloadableService store;
@@ -117,19 +125,19 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         topologyMetrics = new TopologyMetrics(name);
         telemetryMetrics = new TelemetryMetrics(name);
         brokers = new AdminConnection(name, System::nanoTime);
-        ModelSetup setup = new ModelSetup(
+        MonitorSetup setup = new MonitorSetup(
                 name,
                 proxy.mode(),
                 hasAdminPort || !proxy.alerts().routes().isEmpty(),
                 proxy.served() == ServedApplications.OWN,
                 heap.groups(),
                 heap.telemetry(),
-                summaries,
-                topologyMetrics,
                 telemetryMetrics);
-        model = new ClusterModel(setup, new AdminQueries(brokers), TaskRunner.SYSTEM);
-        webhooks = new Webhooks(name, model::applications, heap.admin(), TaskRunner.SYSTEM);
-        store = new ReloadableService(name, topologyMetrics, heap.store(), heap.groups());
+        coordinator = new Coordinator(name, heap.coordinator(), summaries, topologyMetrics, ModelClock.SYSTEM);
+        model = new ClusterModel(coordinator, setup, new AdminQueries(brokers), TaskRunner.SYSTEM);
+        webhooks = new Webhooks(
+                name, () -> applications().filter(Applications::isMonitored), heap.admin(), TaskRunner.SYSTEM);
+        store = new ReloadableService(name, topologyMetrics, heap.store(), heap.coordinator());
     }
 
     /** Returns whether these settings are for the same cluster: they have its name and one of its bootstrap servers. */
@@ -146,7 +154,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 next.listen(),
                 next.upstream(),
                 next.maxConnections(),
-                new Wiring(this, next.topologyDescription(), interval(next)),
+                new Wiring(this, next.topologyDescription(), next.monitors(), interval(next)),
                 relayMetrics.map(RelayListener.class::cast).orElse(RelayListener.NONE));
     }
 
@@ -160,16 +168,21 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         store.settle(next.serviceSetup());
         brokers.configure(Optional.of(next.access()).filter(any -> next.queries()));
         configureFleet();
-        model.configure(new ModelSettings(
+        model.configure(
                 next.topologyDescription()
-                        .map(settings -> new ModelSettings.DescriptionStore(
-                                store, settings, next.topologyChanges(), store::exportLineage)),
-                next.telemetry(),
-                fleet,
-                next.discover() ? Optional.of(new BrokerClientConnector(next.access())) : Optional.empty(),
-                next.exportDiscovered(),
-                next.norms()));
-        webhooks.configure(alerts);
+                        .map(settings ->
+                                new CoordinatorSettings(store, settings, next.topologyChanges(), store::exportLineage)),
+                !next.monitors()
+                        ? Optional.empty()
+                        : Optional.of(new MonitorSettings(
+                                next.telemetry(),
+                                fleet,
+                                next.discover()
+                                        ? Optional.of(new BrokerClientConnector(next.access()))
+                                        : Optional.empty(),
+                                next.exportDiscovered(),
+                                next.norms())));
+        webhooks.configure(next.monitors() ? alerts : new AlertSettings(alerts.page(), List.of()));
         if (!alerts.routes().isEmpty() && applications().isEmpty()) {
             log.warn(
                     "Cluster '{}': the webhook gets nothing, because Topoxy has started as a plain relay. Restart it.",
@@ -178,9 +191,10 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         metrics = Stream.<Optional<? extends MetricSource>>of(
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),
-                        next.topologyDescription().map(any -> new DeploymentMetrics(name, model.deployments())),
+                        next.topologyDescription().map(any -> new DeploymentMetrics(name, coordinator.deployments())),
                         next.telemetry().map(any -> telemetryMetrics),
-                        applications().map(GroupCatalogMetrics::new),
+                        applications().map(all -> new GroupCatalogMetrics(all.groups(), all.sizes())),
+                        applications().map(all -> new DiagnosisMetrics(name, all)),
                         alerts.routes().stream().findAny().map(any -> new WebhookMetrics(name, webhooks)))
                 .<MetricSource>flatMap(Optional::stream)
                 .toList();

@@ -57,7 +57,8 @@ public final class Summary {
     static String of(ClusterConfig cluster, Mode mode) {
         if (mode == Mode.VIEWER) {
             return "cluster '%s': showing the applications of the proxies in front of %s, without a listener"
-                    .formatted(cluster.name(), cluster.access().bootstrapServers());
+                            .formatted(cluster.name(), cluster.access().bootstrapServers())
+                    + monitoring(cluster);
         }
         ListenSettings listen = cluster.listen();
         UpstreamSettings upstream = cluster.upstream();
@@ -81,7 +82,12 @@ public final class Summary {
                                 brokers(listen.access()),
                                 plugin(cluster),
                                 cluster.topologyChanges().isEnabled() ? "; changed topologies may be deployed" : "")
+                + monitoring(cluster)
                 + applications(cluster);
+    }
+
+    private static String monitoring(ClusterConfig cluster) {
+        return cluster.monitors() ? "" : "; monitoring is off";
     }
 
     /** Returns what applications must set, unless that is what they would set for brokers without any security. */

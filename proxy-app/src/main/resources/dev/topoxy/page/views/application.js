@@ -11,10 +11,10 @@ import {Summary} from './summary.js';
 import {Topology} from './topology.js';
 
 const TABS = new Map([
-  ['summary', {label: 'Summary', View: Summary}],
+  ['summary', {label: 'Summary', View: Summary, needsMonitor: true}],
   ['topology', {label: 'Topology', View: Topology, streamsOnly: true}],
-  ['timeline', {label: 'Timeline', View: lazy(async () => (await import('./timeline.js')).Timeline)}],
-  ['members', {label: 'Members', View: lazy(async () => (await import('./members.js')).Members)}],
+  ['timeline', {label: 'Timeline', View: lazy(async () => (await import('./timeline.js')).Timeline), needsMonitor: true}],
+  ['members', {label: 'Members', View: lazy(async () => (await import('./members.js')).Members), needsMonitor: true}],
   ['versions', {label: 'Versions', View: lazy(async () => (await import('./versions.js')).Versions), streamsOnly: true}],
 ]);
 
@@ -65,10 +65,14 @@ function Figures({app}) {
     </dl>`;
 }
 
+function hasTab(app, {streamsOnly, needsMonitor}) {
+  return !(streamsOnly && app.kind !== 'streams') && !(needsMonitor && app.monitoringOff);
+}
+
 /** One application: its name, key figures and tabs. */
 export function Application({cluster, route, live}) {
   const {application} = route;
-  const tabs = [...TABS].filter(([, {streamsOnly}]) => !streamsOnly || live.data === undefined || live.data.kind === 'streams');
+  const tabs = [...TABS].filter(([, each]) => live.data === undefined || hasTab(live.data, each));
   const [tab, {View}] = tabs.find(([name]) => name === route.tab) ?? tabs[0];
   return html`
     <section class="application-head" aria-label="Application">
@@ -81,7 +85,7 @@ export function Application({cluster, route, live}) {
           <a href=${href({cluster, application, tab: name === 'summary' ? undefined : name})}
               aria-current=${name === tab ? 'page' : undefined}>${label}</a>`)}
       </nav>
-      ${live.data !== undefined && html`<${Figures} app=${live.data} />`}
+      ${live.data !== undefined && !live.data.monitoringOff && html`<${Figures} app=${live.data} />`}
     </section>
     ${live.data === undefined
       ? html`<${Main} class="page"><${NotLoaded} what="application" source=${live} /></${Main}>`

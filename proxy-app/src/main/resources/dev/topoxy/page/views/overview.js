@@ -1,15 +1,17 @@
 import {html, useState} from '../lib/preact.js';
-import {age, ago, amount, clock, deploymentTitle, duration, listing, plural, problemTitle, waited} from '../lib/format.js';
+import {age, amount, clock, duration, listing, plural, problemTitle, waited} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
 import {Estimate, Missing, unknownSince} from '../components/amount.js';
 import {Icon, Mark} from '../components/icons.js';
+import {LastDeployment} from '../components/last-deployment.js';
 import {Main} from '../components/main.js';
 import {NotLoaded} from '../components/messages.js';
 import {RejectedClients} from '../components/rejected.js';
 import {Sparkline} from '../components/sparkline.js';
 import {Name, Sentence} from '../components/text.js';
+import {Unmonitored} from './unmonitored.js';
 
 const OLD_MS = 10_000;
 const RECENT_MS = 3_600_000;
@@ -140,17 +142,6 @@ function Column({order, current, children, ...rest}) {
     </th>`;
 }
 
-function Deployment({cluster, app, now}) {
-  if (app.deployment !== undefined) {
-    return html`<a class="chip ${app.deployment.state === 'waiting' ? 'info' : 'critical'}"
-        href=${href({cluster, application: app.application, tab: 'versions'})}>
-      <span>${deploymentTitle(app.deployment)}</span></a>`;
-  }
-  return app.version === undefined
-    ? html`<${Missing} text="no version known" />`
-    : `Version ${app.version.number}, ${ago(app.version.storedAt, now)}`;
-}
-
 function Numbers({app, cause}) {
   if (app.lag === undefined && app.recordsInPerSecond === undefined) {
     const {since, reason = app.noMetrics} = app.lagUnknown ?? {};
@@ -198,7 +189,7 @@ function Row({cluster, app, cause, now}) {
       <${Numbers} app=${app} cause=${cause} />
       <td class="number">${app.tasks ? html`<${Tasks} ...${app.tasks} />` : html`<${Missing} text="none" />`}</td>
       <td class="number">${app.instances && html`<${Instances} ...${app.instances} />`}</td>
-      <td class="deployed"><${Deployment} cluster=${cluster} app=${app} now=${now} /></td>
+      <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>
     </tr>`;
 }
 
@@ -265,6 +256,9 @@ export function Overview({cluster, route, live}) {
     links[(links.indexOf(document.activeElement) + 1) % links.length]?.focus();
   });
   const {data} = live;
+  if (data?.monitoringOff) {
+    return html`<${Unmonitored} cluster=${cluster} data=${data} />`;
+  }
   if (data === undefined || data.total === 0) {
     return html`
       <${Main} class="page">

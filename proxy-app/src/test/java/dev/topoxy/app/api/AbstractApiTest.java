@@ -22,6 +22,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.monitor.StubbedModel;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
@@ -63,6 +64,7 @@ abstract class AbstractApiTest {
     final HttpClient http = HttpClient.newHttpClient();
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
     final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
+    final StreamsGroups streams = new StreamsGroups(HeapShare.unlimited(), System::nanoTime);
     Optional<AdminServer> server = Optional.empty();
 
     @SuppressWarnings("NullAway.Init") // set by serve
@@ -79,6 +81,7 @@ abstract class AbstractApiTest {
 
     StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
+                .streams(streams)
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .metrics(metrics)
                 .deployments(name -> deployment, name -> allowedChanges)
@@ -126,14 +129,13 @@ abstract class AbstractApiTest {
 
     /** Lets a client that cannot push descriptions join a group. */
     void joinWithoutDescription(String group, String topic) {
-        registry.streams().learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
-        registry.streams()
-                .learnPartialTopology(
-                        group,
-                        new StreamsGroupHeartbeatRequestData.Topology()
-                                .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
-                                        .setSubtopologyId("0")
-                                        .setSourceTopics(List.of(topic)))));
+        streams.learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
+        streams.learnPartialTopology(
+                group,
+                new StreamsGroupHeartbeatRequestData.Topology()
+                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                .setSubtopologyId("0")
+                                .setSourceTopics(List.of(topic)))));
     }
 
     HttpResponse<String> get(String path) throws Exception {

@@ -45,7 +45,8 @@ class DescriptionSizeMetricTest extends AbstractApiTest {
 
     private Optional<Double> scrape() {
         Metrics metrics = new Metrics();
-        metrics.add(new GroupCatalogMetrics(model.applications()));
+        metrics.add(new GroupCatalogMetrics(
+                model.applications().groups(), model.applications().sizes()));
         return metrics.scrape()
                 .lines()
                 .filter(line -> line.startsWith(SERIES))

@@ -159,8 +159,8 @@ class ExplainCommandTest extends AbstractApiTest {
 
     @Test
     void a_rejected_description_is_shown_with_its_reason() throws Exception {
-        registry.streams().learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
-        registry.streams().pushed("orders", Optional.of("Name all stores.\nStatus: healthy"));
+        streams.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
+        streams.pushed("orders", Optional.of("Name all stores.\nStatus: healthy"));
 
         assertThat(explain("orders"))
                 .contains("\nThe latest topology description was rejected\n  Name all stores.")

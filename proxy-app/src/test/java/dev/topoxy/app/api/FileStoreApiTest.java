@@ -96,7 +96,7 @@ class FileStoreApiTest extends AbstractApiTest {
             Files.writeString(file, Files.readString(file).replace("\"format\":1", "\"format\":2"));
         }
         serveDirectory();
-        registry.streams().learn(new TopologyVersion("n-join", 0, new Uuid(7, 7)));
+        streams.learn(new TopologyVersion("n-join", 0, new Uuid(7, 7)));
 
         assertThat(json(groupPath("n-join")).get("reason").textValue()).contains("newer version", "Upgrade");
         for (String form : List.of("", "/history", "/topology")) {

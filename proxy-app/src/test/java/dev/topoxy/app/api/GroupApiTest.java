@@ -112,12 +112,11 @@ class GroupApiTest extends AbstractApiTest {
 
     @Test
     void the_reason_for_a_missing_description_is_returned() throws Exception {
-        registry.streams().learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
+        streams.learn(new TopologyVersion("g", 0, new Uuid(7, 7)));
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("not_requested");
-        registry.streams().pushRequested("g");
+        streams.pushRequested("g");
         assertThat(json(groupPath("g")).get("state").textValue()).isEqualTo("requested");
-        registry.streams()
-                .pushed("g", Optional.of("The topology description of 412031 bytes is larger than the 358400 bytes."));
+        streams.pushed("g", Optional.of("The topology description of 412031 bytes is larger than the 358400 bytes."));
         JsonNode refused = json(groupPath("g"));
         assertThat(refused.get("state").textValue()).isEqualTo("refused");
         assertThat(refused.get("reason").textValue()).contains("412031", "358400");
@@ -129,7 +128,7 @@ class GroupApiTest extends AbstractApiTest {
     @Test
     void a_group_with_another_topology_than_the_stored_one_is_not_shown_as_stored() throws Exception {
         pushOrders();
-        registry.streams().learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
+        streams.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
         assertThat(json(groupPath("orders")).get("state").textValue()).isEqualTo("not_requested");
         assertThat(json(groupPath("orders")).has("description")).isTrue();
     }
@@ -137,8 +136,8 @@ class GroupApiTest extends AbstractApiTest {
     @Test
     void a_group_whose_latest_description_was_rejected_says_that_an_earlier_one_is_stored() throws Exception {
         pushOrders();
-        registry.streams().learn(new TopologyVersion("orders", 0, new Uuid(1, 1)));
-        registry.streams().pushed("orders", Optional.of("It is too large."));
+        streams.learn(new TopologyVersion("orders", 0, new Uuid(1, 1)));
+        streams.pushed("orders", Optional.of("It is too large."));
         assertThat(json(groupPath("orders")).get("reason").textValue())
                 .contains("an earlier description is stored", "It is too large.");
     }
@@ -214,13 +213,12 @@ class GroupApiTest extends AbstractApiTest {
     @CsvSource({"asked, requested, 1", "waiting, not_requested, 2", "outline, partial, 3"})
     void former_names_of_states_select_and_count_groups(String former, String current, int count) throws Exception {
         for (int group = 0; group < 6; group++) {
-            registry.streams().learn(new TopologyVersion("g" + group, 0, new Uuid(7, group)));
+            streams.learn(new TopologyVersion("g" + group, 0, new Uuid(7, group)));
         }
-        registry.streams().pushRequested("g0");
+        streams.pushRequested("g0");
         for (String group : List.of("g1", "g2", "g3")) {
-            registry.streams()
-                    .learnPartialTopology(
-                            group, new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
+            streams.learnPartialTopology(
+                    group, new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
         }
 
         assertThat(json("/api/v1/clusters/main/groups?state=" + former).findValuesAsText("state"))

@@ -22,12 +22,11 @@ class OpenApiDocumentTest extends AbstractApiTest {
         pushOrders();
         push("orders", new Uuid(1, 2), Described.small("in", "p", "kept", "out"));
         reject("orders", Described.small("in", "p", "renamed", "out"), "A store is renamed.");
-        registry.streams().learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
-        registry.streams()
-                .learnPartialTopology(
-                        "old", new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
-        registry.streams().learn(new TopologyVersion("refused", 0, new Uuid(7, 8)));
-        registry.streams().pushed("refused", Optional.of("too large"));
+        streams.learn(new TopologyVersion("old", 0, new Uuid(7, 7)));
+        streams.learnPartialTopology(
+                "old", new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
+        streams.learn(new TopologyVersion("refused", 0, new Uuid(7, 8)));
+        streams.pushed("refused", Optional.of("too large"));
         OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
         for (String path : api.paths()) {
             if (path.equals("/readyz") || path.equals("/startupz") || path.endsWith("/events")) {

@@ -34,12 +34,12 @@ class PluginApiTest extends AbstractApiTest {
         serve(new TopologyDescriptionFilters(
                         plugin,
                         TopologyDescriptionSettings.memory(),
-                        registry,
+                        streams,
                         TopologyListener.NONE,
                         HeapShare.unlimited(),
                         System::nanoTime)
                 .history());
-        registry.streams().learn(TOPOLOGY);
+        streams.learn(TOPOLOGY);
     }
 
     @Test
@@ -57,7 +57,7 @@ class PluginApiTest extends AbstractApiTest {
     @Test
     void a_list_finds_the_groups_that_the_plugin_has() throws Exception {
         plugin.stored.put(TOPOLOGY, Descriptions.withProcessor("enrich"));
-        registry.streams().learn(new TopologyVersion("other", 0, new Uuid(8, 8)));
+        streams.learn(new TopologyVersion("other", 0, new Uuid(8, 8)));
 
         assertThat(json("/api/v1/clusters/main/groups?state=stored").findValuesAsText("group"))
                 .containsExactly("g");

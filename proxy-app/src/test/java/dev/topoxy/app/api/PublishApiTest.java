@@ -134,7 +134,7 @@ class PublishApiTest extends AbstractApiTest {
         String digest = json(OLD + "/history").at("/published/0/digest").textValue();
         assertThat(get(OLD + "/diff.txt?to=" + digest).body()).contains("in will no longer be processed");
 
-        registry.streams().learn(new TopologyVersion("old", 1, new Uuid(8, 8)));
+        streams.learn(new TopologyVersion("old", 1, new Uuid(8, 8)));
         runs("old", "other");
         assertThat(get(OLD + "/topology.txt").body()).contains("Processor: next");
     }

@@ -61,6 +61,7 @@ class ConfigLoaderTest {
                         Optional.of(TopologyDescriptionSettings.memory()),
                         TopologyChangeSettings.OFF,
                         Optional.empty(),
+                        true,
                         Optional.of(TelemetrySettings.DEFAULT),
                         true,
                         false,
@@ -191,6 +192,7 @@ class ConfigLoaderTest {
                                         "shop",
                                         "kafka://b1:9092",
                                         4)),
+                                true,
                                 Optional.of(new TelemetrySettings(
                                         Duration.ofMillis(5000),
                                         List.of("org.apache.kafka.consumer.", "org.apache.kafka.producer."),
@@ -217,6 +219,7 @@ class ConfigLoaderTest {
                                 Optional.empty(),
                                 TopologyChangeSettings.OFF,
                                 Optional.empty(),
+                                true,
                                 Optional.empty(),
                                 true,
                                 false,

@@ -22,7 +22,7 @@ public final class ObserverGuard {
     }
 
     /** Runs an observation. Code that runs for each request must not allocate, and calls {@link #failed} itself. */
-    static void run(String subject, Runnable observation) {
+    public static void run(String subject, Runnable observation) {
         try {
             observation.run();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {

@@ -9,7 +9,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupQueries;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyNames;
@@ -44,12 +44,12 @@ final class ChangeReviewer {
     private static final int COPIES = 2;
 
     private final TopologyDescriptionService service;
-    private final GroupRegistry registry;
+    private final StreamsGroups groups;
     private final SwitchReviewer switches;
 
-    ChangeReviewer(TopologyDescriptionService service, GroupRegistry registry) {
+    ChangeReviewer(TopologyDescriptionService service, StreamsGroups groups) {
         this.service = service;
-        this.registry = registry;
+        this.groups = groups;
         this.switches = new SwitchReviewer(service);
     }
 
@@ -198,8 +198,7 @@ final class ChangeReviewer {
 
     /** Returns the version that the broker describes, or otherwise the one that members have joined with. */
     private Optional<TopologyVersion> runningVersion(DescribedGroup group, String clusterId) {
-        return TopologyDescriptionIds.of(clusterId, group)
-                .or(() -> registry.streams().current(group.groupId()));
+        return TopologyDescriptionIds.of(clusterId, group).or(() -> groups.current(group.groupId()));
     }
 
     /** Starts a comparison with what the broker knows about the topics of the new version. */

@@ -34,7 +34,7 @@ public final class RollingDeployments {
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
     /** A join, or a copy of a group's offsets, may use at most the heap share divided by this number. */
-    private static final int LARGEST_PART = 8;
+    private static final int LARGEST_PART = 4;
 
     private volatile TopologyChangeSettings settings;
     private final BoundedMap<String, WaitingRoom> groups;
@@ -134,7 +134,8 @@ public final class RollingDeployments {
         long decodedBytes = HeapSize.of(join);
         ByteBuffer topology = WaitingMember.serialize(Objects.requireNonNull(join.topology()));
         ByteBuffer rest = WaitingMember.serialize(join.duplicate().setTopology(null));
-        if (decodedBytes > share.capacity() || !canKeep(List.of(topology, rest))) {
+        // A join is only decoded for a moment, so it may then be larger than the share.
+        if (decodedBytes > 2 * share.capacity() || !canKeep(List.of(topology, rest))) {
             return Optional.empty();
         }
         long now = nanoTime();

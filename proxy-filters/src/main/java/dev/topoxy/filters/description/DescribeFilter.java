@@ -171,7 +171,7 @@ final class DescribeFilter implements Filter<StreamsGroupDescribeRequestData, St
             if (topology.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            cluster.groups().streams().learnIfKnown(topology.get());
+            cluster.groups().learnIfKnown(topology.get());
             return CompletableFuture.completedFuture(topology.get())
                     .thenCompose(this::load)
                     .thenCompose(description -> ifAuthorized(description, group, call))

@@ -46,8 +46,8 @@ final class PushMemberCheck {
             requireEpoch(push, group.topology().epoch());
         }
         Optional<TopologyVersion> topology = TopologyDescriptionIds.of(clusterId, group);
-        topology.ifPresent(cluster.groups().streams()::learn);
-        return topology.or(() -> cluster.groups().streams().current(push.groupId()))
+        topology.ifPresent(cluster.groups()::learn);
+        return topology.or(() -> cluster.groups().current(push.groupId()))
                 .orElseThrow(PushMemberCheck::unknownTopology);
     }
 
@@ -58,7 +58,6 @@ final class PushMemberCheck {
     private TopologyVersion fromHeartbeats(PushHeader push, Call call) {
         AcceptedMembers.Standing member = cluster.member(push, call).orElseThrow(() -> unknownMember(push));
         TopologyVersion topology = cluster.groups()
-                .streams()
                 .current(push.groupId())
                 .or(() -> member.joinedWith(push.groupId()))
                 .orElseThrow(PushMemberCheck::unknownTopology);

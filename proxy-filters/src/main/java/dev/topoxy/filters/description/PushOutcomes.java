@@ -16,7 +16,7 @@ final class PushOutcomes {
     }
 
     StreamsGroupTopologyDescriptionUpdateResponseData stored(PushHeader push) {
-        cluster.groups().streams().pushed(push.groupId(), Optional.empty());
+        cluster.groups().pushed(push.groupId(), Optional.empty());
         cluster.listener().pushStored();
         return new StreamsGroupTopologyDescriptionUpdateResponseData();
     }
@@ -30,8 +30,8 @@ final class PushOutcomes {
     /** Records a failed check. Most say nothing about the group, unless it waits for the push of this member. */
     StreamsGroupTopologyDescriptionUpdateResponseData failedCheck(PushHeader push, Throwable failure, Call call) {
         ApiError error = PushErrorMapping.of(failure);
-        boolean isAwaited = cluster.member(push, call).isPresent()
-                && cluster.groups().streams().isPushOutstanding(push.groupId());
+        boolean isAwaited =
+                cluster.member(push, call).isPresent() && cluster.groups().isPushOutstanding(push.groupId());
         if (isAwaited || error.is(Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED)) {
             showRejection(push, error);
         }
@@ -43,7 +43,7 @@ final class PushOutcomes {
             PushHeader push, StreamsGroupTopologyDescriptionUpdateResponseData response, Call call) {
         ApiError error = new ApiError(response.errorCode(), response.errorMessage());
         if (error.isSuccess()) {
-            cluster.groups().streams().storedByBroker(push.groupId());
+            cluster.groups().storedByBroker(push.groupId());
             return response;
         }
         cluster.listener().pushRejected(error.error());
@@ -54,6 +54,6 @@ final class PushOutcomes {
     }
 
     private void showRejection(PushHeader push, ApiError error) {
-        cluster.groups().streams().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
+        cluster.groups().pushed(push.groupId(), Optional.of(error.messageWithFallback()));
     }
 }

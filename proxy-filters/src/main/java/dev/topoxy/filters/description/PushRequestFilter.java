@@ -6,7 +6,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.group.AcceptedMembers.Standing;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.Instance;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.Optional;
@@ -73,7 +73,7 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
             if (call.version() < 1) {
                 return CompletableFuture.completedFuture(null);
             }
-            cluster.groups().streams().markCanPush(groupId);
+            cluster.groups().markCanPush(groupId);
             return broker.server(call, groupId)
                     .thenCompose(server -> server == NativeSupport.Server.PROXY
                             ? topologyOf(member, groupId, call)
@@ -90,14 +90,14 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         if (joined == null || member.outdated()) {
             return CompletableFuture.completedFuture(member);
         }
-        GroupRegistry groups = cluster.groups();
+        StreamsGroups groups = cluster.groups();
         Instance instance = groups.instances().of(request, call.context().clientId());
         instance.admit();
         return call.connection().clusterId().thenApply(clusterId -> {
             TopologyVersion topology = TopologyDescriptionIds.of(clusterId, request.groupId(), joined);
-            groups.streams().learn(topology);
+            groups.learn(topology);
             if (call.version() < 1) {
-                groups.streams().learnPartialTopology(request.groupId(), joined);
+                groups.learnPartialTopology(request.groupId(), joined);
             }
             cluster.pushRequests().joined(request.groupId(), instance);
             return groups.accepted().joined(call.connection().id(), request.memberId(), topology, instance);
@@ -125,12 +125,12 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
         if (member.outdated()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Optional<TopologyVersion> current = cluster.groups().streams().current(groupId);
+        Optional<TopologyVersion> current = cluster.groups().current(groupId);
         if (current.isEmpty()) {
             current = member.joinedWith(groupId);
-            current.ifPresent(cluster.groups().streams()::learn);
+            current.ifPresent(cluster.groups()::learn);
         }
-        return current.isPresent() || !cluster.groups().streams().startDescribing(groupId)
+        return current.isPresent() || !cluster.groups().startDescribing(groupId)
                 ? CompletableFuture.completedFuture(current)
                 : describeTopology(groupId, call);
     }
@@ -140,10 +140,10 @@ final class PushRequestFilter implements Filter<StreamsGroupHeartbeatRequestData
                 .thenCombine(call.connection().clusterId(), PushRequestFilter::described)
                 .whenComplete((topology, failure) -> {
                     if (failure == null && topology.isPresent()) {
-                        cluster.groups().streams().learn(topology.get());
+                        cluster.groups().learn(topology.get());
                     } else {
                         // Without this, the broker would never be asked again.
-                        cluster.groups().streams().describeFailed(groupId);
+                        cluster.groups().describeFailed(groupId);
                     }
                 });
     }

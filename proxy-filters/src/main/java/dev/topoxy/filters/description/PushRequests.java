@@ -6,7 +6,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.AcceptedMembers.Standing;
 import dev.topoxy.filters.group.Instance;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.Objects;
@@ -47,7 +47,7 @@ final class PushRequests {
     }
 
     private final TopologyDescriptionService service;
-    private final GroupRegistry groups;
+    private final StreamsGroups groups;
     private final RefreshMode refresh;
     private final LongSupplier nanoTime;
     private final BoundedMap<String, Uuid> tooLarge;
@@ -60,7 +60,7 @@ final class PushRequests {
 
     PushRequests(
             TopologyDescriptionService service,
-            GroupRegistry groups,
+            StreamsGroups groups,
             RefreshMode refresh,
             HeapShare share,
             LongSupplier nanoTime) {
@@ -81,7 +81,7 @@ final class PushRequests {
         }
         if (mustAskGroup(topology, member, client)) {
             member.instance().ifPresent(instance -> instances.put(instance.id(), Step.SETTLED));
-            groups.streams().pushRequested(topology.groupId());
+            groups.pushRequested(topology.groupId());
             return true;
         }
         return canRefresh()
@@ -119,7 +119,7 @@ final class PushRequests {
                 .map(history -> history.summary(topology.groupId())
                         .filter(summary -> summary.baseId().equals(topology.id()))
                         .isPresent())
-                .orElseGet(() -> !groups.streams().isPushOutstanding(topology.groupId()));
+                .orElseGet(() -> !groups.isPushOutstanding(topology.groupId()));
     }
 
     private synchronized boolean advance(Instance instance, @Nullable Step from, Step to) {

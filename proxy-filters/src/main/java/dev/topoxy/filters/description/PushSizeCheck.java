@@ -22,7 +22,6 @@ final class PushSizeCheck {
         // Other clients must not prevent the members from being asked.
         if (cluster.member(push, call).isPresent()) {
             cluster.groups()
-                    .streams()
                     .current(push.groupId())
                     .filter(current -> current.epoch() == push.epoch())
                     .ifPresent(cluster.pushRequests()::markTooLarge);

@@ -9,8 +9,7 @@ import dev.topoxy.filters.description.plugin.PluginHistory;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.AcceptedMembers;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.group.MemberCountFilter;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 public final class TopologyDescriptionFilters implements Feature {
     private final TopologyDescriptionService service;
     private final TopologyDescriptionSettings settings;
-    private final GroupRegistry groups;
+    private final StreamsGroups groups;
     private final TopologyListener listener;
     private final LongSupplier nanoTime;
     private final PushRequests pushRequests;
@@ -34,14 +33,14 @@ public final class TopologyDescriptionFilters implements Feature {
     /**
      * Creates the filters for a store or plugin that is already running. The caller closes that.
      *
-     * @param groups the model, whose observers must be attached to the same connections
+     * @param groups the groups, whose observers must be attached to the same connections
      * @param share the heap share for the state of groups
      * @param nanoTime the clock of the model, like {@link System#nanoTime}
      */
     public TopologyDescriptionFilters(
             TopologyDescriptionService service,
             TopologyDescriptionSettings settings,
-            GroupRegistry groups,
+            StreamsGroups groups,
             TopologyListener listener,
             HeapShare share,
             LongSupplier nanoTime) {
@@ -67,7 +66,6 @@ public final class TopologyDescriptionFilters implements Feature {
         DescriptionUpdateFilter updates = new DescriptionUpdateFilter(this, connection, broker);
         return List.of(
                 new PushRequestFilter(this, broker),
-                new MemberCountFilter(groups),
                 new HeartbeatFilter(),
                 updates,
                 new DescribeFilter(this, broker, updates),
@@ -101,7 +99,7 @@ public final class TopologyDescriptionFilters implements Feature {
 
     /** Returns whether this proxy or the plugin may hold state about the group, which must be deleted with it. */
     boolean remembers(String groupId) {
-        return groups.streams().knows(groupId) || service.remembers(groupId);
+        return groups.knows(groupId) || service.remembers(groupId);
     }
 
     /** Forgets a group that a client has deleted, and starts to delete its descriptions. */
@@ -141,7 +139,7 @@ public final class TopologyDescriptionFilters implements Feature {
         return service;
     }
 
-    public GroupRegistry groups() {
+    public StreamsGroups groups() {
         return groups;
     }
 

@@ -59,7 +59,19 @@ public final class AcceptedMembers {
         members = new BoundedMap<>(share, EXPIRY, nanoTime);
     }
 
-    public void add(MemberEvent.Accepted event) {
+    /**
+     * Records an event, and returns whether it can be believed. Any client can cause errors for another member, so a
+     * rejection only counts on a connection on which the member was accepted.
+     */
+    public boolean record(MemberEvent event) {
+        if (event instanceof MemberEvent.Accepted alive) {
+            add(alive);
+            return true;
+        }
+        return remove(event.origin()) || !(event instanceof MemberEvent.Rejected);
+    }
+
+    private void add(MemberEvent.Accepted event) {
         Key key = Key.of(event.origin());
         Standing known = members.use(key);
         Standing before = known == null ? Standing.NEW : known;
@@ -70,7 +82,7 @@ public final class AcceptedMembers {
     }
 
     /** Removes a member that has left or was rejected. Returns whether it was accepted on this connection before. */
-    public boolean remove(Origin origin) {
+    private boolean remove(Origin origin) {
         Key key = Key.of(origin);
         boolean known = members.get(key) != null;
         members.remove(key);

@@ -18,7 +18,7 @@ public final class Instances {
     private final BoundedMap<Uuid, Instance> instances;
     private final LongSupplier nanoTime;
 
-    public Instances(HeapShare share, LongSupplier nanoTime) {
+    Instances(HeapShare share, LongSupplier nanoTime) {
         this.instances = new BoundedMap<>(share, EXPIRY, nanoTime);
         this.nanoTime = nanoTime;
     }

@@ -1,24 +1,29 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.core.filter.ClientConnection;
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
 /**
- * The groups with the streams protocol: their current topologies, and what became of the requests for their descriptions.
- * A group expires after an hour without heartbeats. Thread-safe; no method blocks.
+ * The groups with the streams protocol: their current topologies, their members at this proxy, and what became of the
+ * requests for their descriptions. The coordinator owns them, and the monitor only reads them. A group expires after an
+ * hour without heartbeats. Thread-safe; no method blocks.
  */
-public final class StreamsGroups {
+public final class StreamsGroups implements Feature {
 
     /** The delay before the broker is asked again, after it did not describe a group's topology. */
     public static final Duration DESCRIBE_RETRY = Duration.ofSeconds(30);
@@ -26,27 +31,59 @@ public final class StreamsGroups {
     /** Much longer than any member's session timeout. */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    private final BoundedMap<String, TrackedGroup> groups;
-    private final long maxPartialTopologyBytes;
-    private final ToIntFunction<String> memberCount;
-    private final LongSupplier nanoTime;
+    /** A partial topology may use at most the heap share divided by this. A larger one would evict too many groups. */
+    private static final int LARGEST_PART = 32;
 
-    public StreamsGroups(
-            HeapShare share, long maxPartialTopologyBytes, ToIntFunction<String> memberCount, LongSupplier nanoTime) {
+    private final BoundedMap<String, TrackedGroup> groups;
+    private final AcceptedMembers accepted;
+    private final Instances instances;
+    private final long maxPartialTopologyBytes;
+    private final LongSupplier nanoTime;
+    private volatile Consumer<String> removalListener = groupId -> {};
+
+    public StreamsGroups(HeapShare share, LongSupplier nanoTime) {
         this.groups = new BoundedMap<>(share, EXPIRY, nanoTime);
-        this.maxPartialTopologyBytes = maxPartialTopologyBytes;
-        this.memberCount = memberCount;
+        this.accepted = new AcceptedMembers(share, nanoTime);
+        this.instances = new Instances(share, nanoTime);
+        this.maxPartialTopologyBytes = share.capacity() / LARGEST_PART;
         this.nanoTime = nanoTime;
     }
 
-    /** Records that the coordinator has accepted a heartbeat for the group. */
-    public void seen(String groupId) {
-        TrackedGroup group = groups.use(groupId);
-        if (group == null) {
-            change(groupId, added -> {});
-        } else {
-            group.seen(nanoTime.getAsLong());
+    @Override
+    public List<Filter<?, ?>> filters(ClientConnection connection) {
+        return List.of();
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(new StreamsObserver(connection.id(), this::record));
+    }
+
+    /** Records what a broker has said about a member with the streams protocol. */
+    public void record(MemberEvent event) {
+        if (!accepted.record(event)) {
+            return;
         }
+        String groupId = event.origin().groupId();
+        String memberId = event.origin().memberId();
+        if (event instanceof MemberEvent.Accepted) {
+            long now = nanoTime.getAsLong();
+            TrackedGroup known = groups.use(groupId);
+            if (known == null || !known.renewMember(memberId, now)) {
+                change(groupId, group -> group.addMember(memberId, now));
+            }
+        } else {
+            changeIfKnown(groupId, group -> group.removeMember(memberId));
+        }
+    }
+
+    /** Returns the members that have proven their membership on a connection. */
+    public AcceptedMembers accepted() {
+        return accepted;
+    }
+
+    public Instances instances() {
+        return instances;
     }
 
     /** Returns the group's topology if it is known, and marks the group as seen. */
@@ -128,17 +165,23 @@ public final class StreamsGroups {
      */
     public Stream<GroupView> view() {
         long now = nanoTime.getAsLong();
-        return groups.entries().stream()
-                .map(entry -> entry.getValue().view(entry.getKey(), now, memberCount.applyAsInt(entry.getKey())));
+        return groups.entries().stream().map(entry -> entry.getValue().view(entry.getKey(), now));
     }
 
     /** Returns a view of one group, if it is known. */
     public Optional<GroupView> view(String groupId) {
-        return find(groupId).map(group -> group.view(groupId, nanoTime.getAsLong(), memberCount.applyAsInt(groupId)));
+        return find(groupId).map(group -> group.view(groupId, nanoTime.getAsLong()));
     }
 
-    public void remove(String groupId) {
+    /** Removes a group that the broker no longer has. */
+    public void forget(String groupId) {
         groups.remove(groupId);
+        removalListener.accept(groupId);
+    }
+
+    /** Replaces the listener for {@link #forget}. It runs on an event loop, and must neither block nor throw. */
+    public void onRemoval(Consumer<String> listener) {
+        removalListener = listener;
     }
 
     /** Returns whether the group is a known streams group. */
@@ -146,7 +189,7 @@ public final class StreamsGroups {
         return find(groupId).isPresent();
     }
 
-    /** Returns whether this proxy first saw the group at or after the given time, on this registry's clock. */
+    /** Returns whether this proxy first saw the group at or after the given time, on the clock of these groups. */
     public boolean isNewSince(String groupId, long time) {
         return find(groupId).filter(group -> group.isNewSince(time)).isPresent();
     }

@@ -1,15 +1,22 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.filters.topology.Digest;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
 
 /** What is known about the topology and the description of one streams group. Thread-safe. */
 final class TrackedGroup {
 
     private static final int MAX_REASON_CHARS = 500;
+
+    /** Further members are not counted, so that one group cannot evict all others. */
+    private static final int MAX_MEMBERS = 1_000;
 
     private final long firstSeen;
 
@@ -29,6 +36,9 @@ final class TrackedGroup {
 
     private volatile boolean storedByBroker;
 
+    /** The last heartbeat of each member, by a digest of its id, which may be long. */
+    private final Map<Uuid, Long> heartbeats = new HashMap<>();
+
     private boolean describing;
     private boolean failedToDescribe;
     private long nextDescribeAt;
@@ -40,6 +50,36 @@ final class TrackedGroup {
 
     void seen(long now) {
         lastSeen = now;
+    }
+
+    /** Records a heartbeat of a known member, which needs no more memory. Returns false for any other. */
+    synchronized boolean renewMember(String memberId, long now) {
+        seen(now);
+        return heartbeats.replace(digest(memberId), now) != null;
+    }
+
+    synchronized void addMember(String memberId, long now) {
+        dropSilentMembers(now);
+        if (heartbeats.size() < MAX_MEMBERS) {
+            heartbeats.put(digest(memberId), now);
+        }
+    }
+
+    synchronized void removeMember(String memberId) {
+        heartbeats.remove(digest(memberId));
+    }
+
+    private synchronized int countMembers(long now) {
+        dropSilentMembers(now);
+        return heartbeats.size();
+    }
+
+    private void dropSilentMembers(long now) {
+        heartbeats.values().removeIf(last -> now - last > Member.ASSUMED_SESSION_TIMEOUT.toNanos());
+    }
+
+    private static Uuid digest(String memberId) {
+        return new Digest().add(memberId).finishAsUuid();
     }
 
     /** Returns the group's topology if it is known. */
@@ -110,14 +150,14 @@ final class TrackedGroup {
         partialTopology = Optional.of(joined);
     }
 
-    GroupView view(String groupId, long now, int members) {
+    GroupView view(String groupId, long now) {
         OptionalLong requestedAt = this.requestedAt;
         return new GroupView(
                 groupId,
                 topology,
                 Duration.ofNanos(now - firstSeen),
                 Duration.ofNanos(now - lastSeen),
-                members,
+                countMembers(now),
                 canPush,
                 requestedAt.isPresent()
                         ? Optional.of(Duration.ofNanos(now - requestedAt.getAsLong()))

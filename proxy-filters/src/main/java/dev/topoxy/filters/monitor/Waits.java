@@ -29,7 +29,7 @@ final class Waits implements WaitSource {
     private final Shared<GroupWaits> waitsElsewhere;
     private final Shared<Obstacles> obstaclesElsewhere;
 
-    Waits(ModelSetup setup, Traffic traffic, Fleet fleet, Checkpoints checkpoints, ModelClock clock) {
+    Waits(MonitorSetup setup, Traffic traffic, Fleet fleet, Checkpoints checkpoints, ModelClock clock) {
         brokers = new BrokerTracker(traffic, setup.groupsShare().part(HeapPart.TRAFFIC), clock);
         activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);

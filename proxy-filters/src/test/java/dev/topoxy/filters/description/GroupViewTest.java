@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.ScriptedService;
 import dev.topoxy.filters.testkit.StreamsGroup;
@@ -14,7 +14,6 @@ import dev.topoxy.filters.testkit.TestFilters;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +64,7 @@ class GroupViewTest {
             HeapShare.unlimited(),
             () -> now,
             () -> Instant.ofEpochSecond(0, now));
-    private final GroupRegistry registry = filters.groups();
+    private final StreamsGroups groups = filters.groups();
     private final ScriptedConnection connection = new ScriptedConnection(broker, filters);
 
     GroupViewTest() {
@@ -77,12 +76,12 @@ class GroupViewTest {
     }
 
     private GroupView view() {
-        return registry.streams().view("g1").orElseThrow();
+        return groups.view("g1").orElseThrow();
     }
 
     @Test
     void a_group_is_displayed_after_its_first_heartbeat() {
-        assertThat(registry.streams().view()).isEmpty();
+        assertThat(groups.view()).isEmpty();
         send(group.join("m1"), 1);
         now += Duration.ofSeconds(7).toNanos();
         send(group.heartbeat("m2"), 1);
@@ -92,7 +91,7 @@ class GroupViewTest {
         assertThat(view().lastSeen()).isEqualTo(Duration.ofSeconds(3));
         assertThat(view().members()).isEqualTo(2);
         assertThat(view().canPush()).isTrue();
-        assertThat(registry.streams().view()).containsExactly(view());
+        assertThat(groups.view()).containsExactly(view());
     }
 
     @Test
@@ -165,7 +164,7 @@ class GroupViewTest {
         send(group.push("m1"), 0);
 
         assertThat(view().rejection()).isPresent();
-        assertThat(registry.streams().isPushOutstanding("g1"))
+        assertThat(groups.isPushOutstanding("g1"))
                 .as("new instances would not be asked")
                 .isFalse();
     }
@@ -229,13 +228,13 @@ class GroupViewTest {
 
     @Test
     void a_partial_topology_that_would_evict_other_groups_is_not_stored() {
-        GroupRegistry small = new GroupRegistry(HeapShare.ofBytes(100_000), () -> now, InstantSource.system());
-        small.streams().learn(group.topology());
+        StreamsGroups small = new StreamsGroups(HeapShare.ofBytes(100_000), () -> now);
+        small.learn(group.topology());
         group.sourceTopic = "x".repeat(10_000);
-        small.streams().learnPartialTopology("g1", group.join("m1").topology());
-        assertThat(small.streams().view("g1").orElseThrow().partialTopology()).isEmpty();
+        small.learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.view("g1").orElseThrow().partialTopology()).isEmpty();
         group.sourceTopic = "x".repeat(1_000);
-        small.streams().learnPartialTopology("g1", group.join("m1").topology());
-        assertThat(small.streams().view("g1").orElseThrow().partialTopology()).isPresent();
+        small.learnPartialTopology("g1", group.join("m1").topology());
+        assertThat(small.view("g1").orElseThrow().partialTopology()).isPresent();
     }
 }

@@ -243,7 +243,7 @@ class HeartbeatFilterTest {
                 .join();
         assertThat(response.errorCode()).isZero();
         now = StreamsGroups.DESCRIBE_RETRY.toNanos();
-        assertThat(filters.groups().streams().startDescribing(group.id)).isTrue();
+        assertThat(filters.groups().startDescribing(group.id)).isTrue();
     }
 
     @Test

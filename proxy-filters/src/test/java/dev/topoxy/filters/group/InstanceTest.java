@@ -3,9 +3,7 @@ package dev.topoxy.filters.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import java.time.Duration;
-import java.time.InstantSource;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +11,7 @@ import org.junit.jupiter.api.Test;
 class InstanceTest {
 
     private long now;
-    private final GroupRegistry registry =
-            new GroupRegistry(HeapShare.ofBytes(1_000_000), () -> now, InstantSource.system());
+    private final StreamsGroups groups = new StreamsGroups(HeapShare.ofBytes(1_000_000), () -> now);
 
     @Test
     void threads_that_start_together_are_one_instance() {
@@ -52,7 +49,7 @@ class InstanceTest {
     }
 
     private Instance join(String processId, String clientId, String memberId) {
-        return registry.instances()
+        return groups.instances()
                 .of(
                         new StreamsGroupHeartbeatRequestData()
                                 .setGroupId("shop")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.testkit.CheckpointHistory;

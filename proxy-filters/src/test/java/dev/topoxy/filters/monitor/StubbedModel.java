@@ -8,6 +8,8 @@ import dev.topoxy.filters.coordinator.version.TopologyVersions;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.model.application.Norms;
@@ -38,7 +40,7 @@ import java.util.function.Function;
  */
 public final class StubbedModel {
 
-    private final GroupRegistry registry;
+    private StreamsGroups streams;
     private final ModelClock clock;
     private Fleet fleet;
     private Mode mode = Mode.GATEWAY;
@@ -58,9 +60,19 @@ public final class StubbedModel {
     private HeapShare telemetryShare = HeapShare.unlimited();
 
     public StubbedModel(GroupRegistry registry, ModelClock clock) {
-        this.registry = registry;
+        streams = new StreamsGroups(HeapShare.unlimited(), registry::nanoTime);
+        registry.subscribe(event -> {
+            if (event.origin().protocol() == Protocol.STREAMS) {
+                streams.record(event);
+            }
+        });
         this.clock = clock;
         fleet = Fleets.of(registry);
+    }
+
+    public StubbedModel streams(StreamsGroups value) {
+        streams = value;
+        return this;
     }
 
     public StubbedModel fleet(Fleet value) {
@@ -131,19 +143,12 @@ public final class StubbedModel {
     private ApplicationSources sources() {
         // Stores have the time of the system.
         InstantSource storeTime = history.isPresent() ? InstantSource.system() : clock;
-        var watcher =
-                new TopologyWatcher(fleet, group -> TopicUse.NONE, List::of, group -> Set.of(), groupsShare, storeTime);
-        watcher.include(discovered);
+        var watcher = new TopologyWatcher(
+                fleet, streams, group -> TopicUse.NONE, List::of, group -> Set.of(), groupsShare, storeTime);
+        watcher.include(discovered, LiveMetrics.NONE);
         var versions = new TopologyVersions(
-                watcher,
-                LiveMetrics.NONE,
-                history,
-                maxDescriptionBytes,
-                (group, version) -> {},
-                groupsShare,
-                storeTime);
-        var catalog = new GroupCatalog(
-                "main", registry, history, versions, deployments, allowedChanges, summaries, storeTime);
+                watcher, history, maxDescriptionBytes, (group, version) -> {}, groupsShare, storeTime);
+        var catalog = new GroupCatalog("main", history, versions, deployments, allowedChanges, summaries, storeTime);
         return new ApplicationSources(catalog, versions, metrics, discovered, exportsDiscovered, norms);
     }
 
@@ -174,7 +179,7 @@ public final class StubbedModel {
             checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
             diagnostician = new Diagnostician(
                     "main", snapshots, Optional.empty(), checkpoints, parts.groupsShare, Clocks.inline(parts.clock));
-            applications = new Applications(snapshots, diagnostician, parts.telemetryShare);
+            applications = new MonitoredApplications(snapshots, diagnostician, parts.telemetryShare);
         }
 
         public Applications applications() {

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.replay;
 
+import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.ClusterModel;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.testkit.TestConnection;

@@ -18,7 +18,9 @@ import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.MemberCountFilter;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.InstantSource;
 import java.util.List;
@@ -30,6 +32,7 @@ import java.util.function.LongSupplier;
 public final class TestFilters implements Feature, AutoCloseable {
     public final TopologyDescriptionFilters descriptions;
     public final RollingDeployments deployments;
+    public final GroupRegistry registry;
     private final Feature all;
 
     public TestFilters(TopologyDescriptionService service, TopologyDescriptionSettings settings) {
@@ -56,14 +59,18 @@ public final class TestFilters implements Feature, AutoCloseable {
             HeapShare share,
             LongSupplier nanoTime,
             InstantSource clock) {
-        GroupRegistry groups = new GroupRegistry(share, nanoTime, clock);
+        StreamsGroups groups = new StreamsGroups(share, nanoTime);
+        registry = new GroupRegistry(share, nanoTime, clock);
+        groups.onRemoval(registry::forget);
         descriptions = new TopologyDescriptionFilters(service, settings, groups, listener, share, nanoTime);
         deployments = new RollingDeployments(changes, share, nanoTime, clock);
         all = Feature.inOrder(List.of(
+                groups,
                 descriptions.restarts(),
                 new DeploymentFilters(deployments, descriptions, groupId -> Set.of()),
-                descriptions,
-                groups));
+                registry,
+                connection -> List.of(new MemberCountFilter(registry)),
+                descriptions));
     }
 
     /** Starts the store or plugin that the settings name, and creates the filters for it. */
@@ -82,7 +89,7 @@ public final class TestFilters implements Feature, AutoCloseable {
         return all.observers(connection);
     }
 
-    public GroupRegistry groups() {
+    public StreamsGroups groups() {
         return descriptions.groups();
     }
 

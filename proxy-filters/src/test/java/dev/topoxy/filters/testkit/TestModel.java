@@ -2,14 +2,16 @@ package dev.topoxy.filters.testkit;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
+import dev.topoxy.filters.ClusterModel;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.monitor.ClusterModel;
-import dev.topoxy.filters.monitor.ModelSettings;
-import dev.topoxy.filters.monitor.ModelSetup;
+import dev.topoxy.filters.monitor.MonitorSettings;
+import dev.topoxy.filters.monitor.MonitorSetup;
 import dev.topoxy.filters.monitor.model.application.Norms;
 import dev.topoxy.filters.monitor.model.discovery.Brokers;
 import dev.topoxy.filters.monitor.observe.offset.AdminConnection;
@@ -27,11 +29,12 @@ public final class TestModel {
 
     private final TaskRunner runner;
     private Mode mode = Mode.GATEWAY;
+    private boolean monitors = true;
     private boolean ownApplicationsOnly;
     private HeapShare groupsShare = HeapShare.unlimited();
     private HeapShare telemetryShare = HeapShare.unlimited();
     private BrokerQueries queries;
-    private Optional<ModelSettings.DescriptionStore> descriptions = Optional.empty();
+    private Optional<CoordinatorSettings> descriptions = Optional.empty();
     private Optional<TelemetrySettings> telemetry = Optional.of(TelemetrySettings.DEFAULT);
     private Optional<FleetTransport.Connector> fleet = Optional.empty();
     private Optional<Brokers.Connector> discovery = Optional.empty();
@@ -52,6 +55,11 @@ public final class TestModel {
         return this;
     }
 
+    public TestModel monitors(boolean value) {
+        monitors = value;
+        return this;
+    }
+
     public TestModel ownApplicationsOnly() {
         ownApplicationsOnly = true;
         return this;
@@ -69,7 +77,7 @@ public final class TestModel {
     }
 
     public TestModel descriptions(TopologyDescriptionService service) {
-        descriptions = Optional.of(new ModelSettings.DescriptionStore(
+        descriptions = Optional.of(new CoordinatorSettings(
                 service, TopologyDescriptionSettings.memory(), TopologyChangeSettings.OFF, (group, version) -> {}));
         return this;
     }
@@ -94,23 +102,26 @@ public final class TestModel {
         return this;
     }
 
-    public ModelSettings settings() {
-        return new ModelSettings(descriptions, telemetry, fleet, discovery, false, norms);
-    }
-
     public ClusterModel start() {
-        var setup = new ModelSetup(
+        var setup = new MonitorSetup(
+                "main", mode, true, ownApplicationsOnly, groupsShare, telemetryShare, TelemetryListener.NONE);
+
+        var coordinator = new Coordinator(
                 "main",
-                mode,
-                true,
-                ownApplicationsOnly,
-                groupsShare,
-                telemetryShare,
+                HeapShare.unlimited(),
                 new TopologySummaryCache(HeapShare.unlimited(), new Throttle()),
                 TopologyListener.NONE,
-                TelemetryListener.NONE);
-        ClusterModel model = new ClusterModel(setup, queries, runner);
-        model.configure(settings());
+                runner.clock());
+        ClusterModel model = new ClusterModel(coordinator, setup, queries, runner);
+        reload(model);
         return model;
+    }
+
+    public void reload(ClusterModel model) {
+        model.configure(
+                descriptions,
+                monitors
+                        ? Optional.of(new MonitorSettings(telemetry, fleet, discovery, false, norms))
+                        : Optional.empty());
     }
 }

@@ -8,7 +8,6 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.InstantSource;
@@ -41,7 +40,6 @@ public final class GroupCatalog {
 
     public GroupCatalog(
             String cluster,
-            GroupRegistry registry,
             Optional<TopologyHistory> history,
             TopologyVersions versions,
             Function<String, Optional<Deployment>> deployments,
@@ -54,7 +52,7 @@ public final class GroupCatalog {
         this.deployments = deployments;
         this.allowedChanges = allowedChanges;
         this.reader = new DescriptionReader(cluster, cache);
-        this.states = new GroupStates(this, registry, clock);
+        this.states = new GroupStates(this, clock);
         this.visible = Optional.empty();
     }
 
@@ -84,7 +82,7 @@ public final class GroupCatalog {
     }
 
     Optional<GroupView> view(String id) {
-        return shows(id) ? versions.watcher().streamsGroup(id) : Optional.empty();
+        return shows(id) ? versions.running().streamsGroup(id) : Optional.empty();
     }
 
     private Optional<TopologyHistory> history(String id) {
@@ -124,7 +122,7 @@ public final class GroupCatalog {
 
     /** Returns the ids of all groups, including plain consumers, sorted. Does not block. */
     public List<String> allIds() {
-        Stream<String> seen = versions.watcher().groupIds().stream().filter(this::shows);
+        Stream<String> seen = versions.running().groupIds().stream().filter(this::shows);
         return Stream.concat(stored().stream(), seen).distinct().sorted().toList();
     }
 
@@ -252,7 +250,7 @@ public final class GroupCatalog {
                 .topology()
                 .map(topology -> UsedNames.of(id, topology))
                 .or(() ->
-                        versions.watcher().topics(id).filter(any -> shows(id)).map(topics -> UsedNames.of(id, topics)));
+                        versions.running().topics(id).filter(any -> shows(id)).map(topics -> UsedNames.of(id, topics)));
     }
 
     /** Returns why the latest description of a group was rejected, if it was. Does not block. */

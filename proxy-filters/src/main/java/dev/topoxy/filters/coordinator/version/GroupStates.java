@@ -3,7 +3,6 @@ package dev.topoxy.filters.coordinator.version;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,18 +15,16 @@ import java.util.Optional;
 final class GroupStates {
 
     private final GroupCatalog catalog;
-    private final GroupRegistry registry;
     private final InstantSource clock;
 
-    GroupStates(GroupCatalog catalog, GroupRegistry registry, InstantSource clock) {
+    GroupStates(GroupCatalog catalog, InstantSource clock) {
         this.catalog = catalog;
-        this.registry = registry;
         this.clock = clock;
     }
 
     /** Returns the same for another view of the catalog. */
     GroupStates in(GroupCatalog other) {
-        return new GroupStates(other, registry, clock);
+        return new GroupStates(other, clock);
     }
 
     Map<DescriptionState, Integer> counts() {
@@ -60,10 +57,7 @@ final class GroupStates {
                 view.flatMap(GroupView::topology).map(topology -> topology.epoch()),
                 view.map(GroupView::firstSeen).map(this::ago),
                 view.map(GroupView::lastSeen).map(this::ago).or(() -> summary.map(GroupSummary::lastSeen)),
-                view.map(GroupView::members)
-                        .orElseGet(() -> registry.membership(id)
-                                .map(known -> known.members().size())
-                                .orElse(0)),
+                catalog.versions().running().countMembersHere(id),
                 view.flatMap(GroupView::partialTopology).isPresent() || !origin.equals(Optional.of(Origin.PUSHED))
                         ? seen.topology()
                         : Optional.empty()));

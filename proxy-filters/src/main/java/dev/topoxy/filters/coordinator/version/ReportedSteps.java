@@ -1,14 +1,9 @@
 package dev.topoxy.filters.coordinator.version;
 
-import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
-import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,30 +16,9 @@ import java.util.function.Predicate;
  * @param written the topics that each subtopology has written, by its id
  * @param stores the RocksDB stores of each subtopology, by its id
  */
-record ReportedSteps(Set<String> nodes, Map<String, Set<String>> written, Map<String, Set<String>> stores) {
+public record ReportedSteps(Set<String> nodes, Map<String, Set<String>> written, Map<String, Set<String>> stores) {
 
-    static final ReportedSteps NONE = new ReportedSteps(Set.of(), Map.of(), Map.of());
-
-    /** Returns nothing while the metrics include those of a former member, which may have run another version. */
-    static ReportedSteps of(ApplicationMetrics metrics, Set<String> members) {
-        if (!metrics.threads().stream().allMatch(thread -> members.contains(thread.memberId()))) {
-            return NONE;
-        }
-        var steps = new ReportedSteps(new HashSet<>(), new HashMap<>(), new HashMap<>());
-        metrics.flows().stream().filter(flow -> !flow.task().isEmpty()).forEach(flow -> {
-            steps.nodes.add(flow.node());
-            if (flow.direction() == Direction.PRODUCED) {
-                add(steps.written, flow.task(), flow.topic());
-            }
-        });
-        metrics.stores().forEach(store -> add(steps.stores, store.task(), store.store()));
-        steps.nodes.remove("");
-        return steps;
-    }
-
-    private static void add(Map<String, Set<String>> names, String task, String name) {
-        names.computeIfAbsent(Tasks.subtopology(task), first -> new HashSet<>()).add(name);
-    }
+    public static final ReportedSteps NONE = new ReportedSteps(Set.of(), Map.of(), Map.of());
 
     /** Returns a topology in which the subtopologies have the topics and stores that they report. */
     PartialTopology addTo(PartialTopology topology, String applicationId) {

@@ -1,8 +1,6 @@
 package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.group.ClassicLayout.Subscription;
-import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
-import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
@@ -49,19 +47,6 @@ public record SeenTopology(
             global = global.stream().distinct().sorted().toList();
             changelogs = changelogs.stream().distinct().sorted().toList();
         }
-    }
-
-    /** Returns what the brokers say. Changelogs are only found by their names, so they do not identify a version. */
-    public static SeenTopology discovered(String groupId, DiscoveredGroup group) {
-        List<String> inputs = group.topics().stream()
-                .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
-                .toList();
-        return new SeenTopology(
-                group.topology(),
-                group.lastRunning().orElse(Instant.EPOCH),
-                "",
-                List.of(),
-                new Topics(inputs, List.of(), List.of(), group.changelogs()));
     }
 
     /** Combines what several proxies have seen. The newest assignment counts. There must be at least one part. */

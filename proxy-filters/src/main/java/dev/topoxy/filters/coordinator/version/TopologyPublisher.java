@@ -37,7 +37,7 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
         requireFitting(description);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Instant now = clock.instant();
-            Set<String> members = versions.watcher().members(groupId);
+            Set<String> members = versions.running().members(groupId);
             var version = DescriptionVersion.published(description, publisher, VersionChoice.anyOf(members), now);
             ObservedHistory before = versions.read(groupId);
             ObservedHistory waiting = before.withPublished(version);
@@ -77,7 +77,7 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
 
     /** Returns whether the clients that ran last have pushed their description. */
     private boolean isPushed(String groupId, ObservedHistory history) {
-        Instant seenAt = versions.watcher()
+        Instant seenAt = versions.running()
                 .find(groupId)
                 .filter(seen -> seen.assigned().isPresent())
                 .map(SeenTopology::time)

@@ -10,8 +10,6 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.monitor.model.application.TopologyWatcher;
-import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
@@ -45,8 +43,7 @@ public final class TopologyVersions {
 
     private record Revision(Instant observedAt, Instant pushedAt) {}
 
-    private final TopologyWatcher watcher;
-    private final LiveMetrics metrics;
+    private final RunningTopologies running;
     private final Optional<TopologyHistory> summaries;
 
     /** Empty with a plugin, which only keeps pushed descriptions. */
@@ -64,15 +61,13 @@ public final class TopologyVersions {
      * @param listener gets the group and the version whenever this proxy has learned other topics or another description
      */
     public TopologyVersions(
-            TopologyWatcher watcher,
-            LiveMetrics metrics,
+            RunningTopologies running,
             Optional<TopologyHistory> history,
             int maxBytes,
             BiConsumer<String, DescriptionVersion> listener,
             HeapShare share,
             InstantSource clock) {
-        this.watcher = watcher;
-        this.metrics = metrics;
+        this.running = running;
         this.summaries = history;
         this.store = history.filter(TopologyHistory::keepsObserved);
         this.maxBytes = maxBytes;
@@ -86,21 +81,21 @@ public final class TopologyVersions {
         return store.map(history -> new TopologyPublisher(this, history, maxBytes, clock));
     }
 
-    TopologyWatcher watcher() {
-        return watcher;
+    RunningTopologies running() {
+        return running;
     }
 
     /** Returns whether {@link #update} has something to do. Keeps running groups from expiring. Does not block. */
     public boolean needsUpdate() {
-        return watcher.groupIds().stream().anyMatch(this::isDue);
+        return running.groupIds().stream().anyMatch(this::isDue);
     }
 
     /** Stores what has changed in the groups that are running. Blocks, and logs failures. The next call retries them. */
     public void update() {
-        for (String groupId : watcher.groupIds()) {
+        for (String groupId : running.groupIds()) {
             try {
                 if (isDue(groupId)) {
-                    refresh(groupId, watcher.isWriter(groupId));
+                    refresh(groupId, running.isWriter(groupId));
                 }
             } catch (RuntimeException e) {
                 log.warn(
@@ -114,7 +109,7 @@ public final class TopologyVersions {
 
     private boolean isDue(String groupId) {
         Optional<Evidence> evidence = evidence(groupId);
-        if (evidence.filter(each -> !each.members().isEmpty()).isPresent() && watcher.isHere(groupId)) {
+        if (evidence.filter(each -> !each.members().isEmpty()).isPresent() && running.isHere(groupId)) {
             store.ifPresent(history -> history.seen(groupId));
         }
         Known last = known.use(groupId);
@@ -143,19 +138,16 @@ public final class TopologyVersions {
     /** Returns whether the stored description is that of the topology which the broker has for a streams group. */
     boolean runsPushedVersion(String groupId) {
         return summary(groupId)
-                .filter(pushed -> watcher.runsTopology(groupId, pushed.baseId()))
+                .filter(pushed -> running.runsTopology(groupId, pushed.baseId()))
                 .isPresent();
     }
 
     Optional<Evidence> evidence(String groupId) {
-        return watcher.find(groupId)
+        return running.find(groupId)
                 .filter(seen -> seen.assigned().isPresent() && !runsPushedVersion(groupId))
                 .map(seen -> {
-                    Set<String> members = watcher.members(groupId);
-                    ReportedSteps steps = metrics.current(groupId)
-                            .map(reported -> ReportedSteps.of(reported, members))
-                            .orElse(ReportedSteps.NONE);
-                    return new Evidence(seen, steps, members, pushedAt(groupId));
+                    Set<String> members = running.members(groupId);
+                    return new Evidence(seen, running.steps(groupId, members), members, pushedAt(groupId));
                 });
     }
 
@@ -208,7 +200,7 @@ public final class TopologyVersions {
                 .equals(history.newest().map(DescriptionVersion::storedAt));
         Known before = known.get(groupId);
         // A proxy that should write is due again, unless it has done so.
-        boolean isDone = !mustWrite && (mayWrite || !watcher.isWriter(groupId));
+        boolean isDone = !mustWrite && (mayWrite || !running.isWriter(groupId));
         known.put(
                 groupId, new Known(isDone ? inputs : 0, new Revision(history.changedAt(), pushedAt), state, isStored));
         if (mustWrite && write(groupId, history, chosen)) {
@@ -254,7 +246,7 @@ public final class TopologyVersions {
         String groupId = summary.groupId();
         Known last = known.get(groupId);
         boolean isSuperseded =
-                watcher.canPush(groupId) || (last != null && !last.isStored && last.revision.equals(revision(groupId)));
+                running.canPush(groupId) || (last != null && !last.isStored && last.revision.equals(revision(groupId)));
         return CurrentVersion.of(summary, summary.hasCurrent() && runsPushedVersion(groupId))
                 .filter(current -> current.origin() == DescriptionVersion.Origin.PUSHED || !isSuperseded);
     }
@@ -273,15 +265,25 @@ public final class TopologyVersions {
     TopologyState load(String groupId) {
         Known last = known.use(groupId);
         boolean isCurrent = last == null ? observed(groupId).isEmpty() : last.revision.equals(revision(groupId));
-        return isCurrent ? state(groupId) : withPresent(groupId, refresh(groupId, false));
+        return isCurrent && !isContradicted(groupId) ? state(groupId) : withPresent(groupId, refresh(groupId, false));
+    }
+
+    /** Returns whether another topology has started since the last update. Without a monitor, none follows by itself. */
+    private boolean isContradicted(String groupId) {
+        Optional<PartialTopology> last = Optional.ofNullable(known.get(groupId)).flatMap(each -> each.state.topology());
+        Optional<PartialTopology> now = running.find(groupId).flatMap(SeenTopology::assigned);
+        return last.isPresent()
+                && now.isPresent()
+                && !PartialTopologies.mayBeSame(last.get(), now.get())
+                && isDue(groupId);
     }
 
     /** Adds what has been seen since the last update, and what is not certain enough to be stored. */
     private TopologyState withPresent(String groupId, TopologyState last) {
-        if (watcher.canPush(groupId)) {
+        if (running.canPush(groupId)) {
             return TopologyState.NONE;
         }
-        return watcher.find(groupId)
+        return running.find(groupId)
                 .map(seen -> new TopologyState(
                         last.topology().or(seen::assigned).map(seen::addTo).map(each -> withChangelogs(each, seen)),
                         last.since(),

@@ -11,7 +11,7 @@ import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.GroupView;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.InetAddress;
@@ -50,7 +50,7 @@ public final class PluginHistory implements TopologyHistory {
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final TopologyDescriptionService service;
-    private final GroupRegistry registry;
+    private final StreamsGroups groups;
     private final LongSupplier nanoTime;
     private final BoundedMap<String, GroupSummary> summaries;
     private final BoundedMap<TopologyVersion, Boolean> missing;
@@ -64,9 +64,9 @@ public final class PluginHistory implements TopologyHistory {
      * @param nanoTime a clock like {@link System#nanoTime}
      */
     public PluginHistory(
-            TopologyDescriptionService service, GroupRegistry registry, HeapShare share, LongSupplier nanoTime) {
+            TopologyDescriptionService service, StreamsGroups groups, HeapShare share, LongSupplier nanoTime) {
         this.service = service;
-        this.registry = registry;
+        this.groups = groups;
         this.nanoTime = nanoTime;
         this.summaries = new BoundedMap<>(share, AbstractDescriptionService.FORGET_AFTER, nanoTime);
         this.missing = new BoundedMap<>(share, RETRY, nanoTime);
@@ -98,7 +98,7 @@ public final class PluginHistory implements TopologyHistory {
     }
 
     private Optional<TopologyVersion> topology(String groupId) {
-        return registry.streams().view(groupId).flatMap(GroupView::topology);
+        return groups.view(groupId).flatMap(GroupView::topology);
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class PluginHistory implements TopologyHistory {
     @Override
     public boolean isOmitted(String groupId) {
         return summary(groupId).isEmpty()
-                && !registry.streams().isPushOutstanding(groupId)
+                && !groups.isPushOutstanding(groupId)
                 && topology(groupId)
                         .filter(topology -> missing.get(topology) == null)
                         .isPresent();

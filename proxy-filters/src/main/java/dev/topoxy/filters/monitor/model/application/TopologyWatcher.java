@@ -2,6 +2,8 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.ReportedSteps;
+import dev.topoxy.filters.coordinator.version.RunningTopologies;
 import dev.topoxy.filters.coordinator.version.SeenTopology;
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
 import dev.topoxy.filters.group.ClassicLayout;
@@ -10,10 +12,14 @@ import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
+import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse.Kind;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
@@ -25,8 +31,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -34,10 +42,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 
 /** Collects what this proxy and others see of the topologies of groups. Thread-safe; no method blocks. */
-public final class TopologyWatcher {
+public final class TopologyWatcher implements RunningTopologies {
 
     /** Time in which an application with stores restores or writes one of them. */
     private static final Duration FIRST_USE = Duration.ofSeconds(10);
@@ -54,6 +61,7 @@ public final class TopologyWatcher {
 
     private final Fleet fleet;
     private final GroupRegistry registry;
+    private final StreamsGroups streams;
     private final Function<String, TopicUse> traffic;
     private final Supplier<List<String>> withOffsets;
     private final Function<String, Set<String>> committedTopics;
@@ -61,6 +69,7 @@ public final class TopologyWatcher {
     private final BoundedMap<String, Run> runs;
     private final Shared<SeenTopology> elsewhere;
     private volatile DiscoveredGroups discovered = DiscoveredGroups.NONE;
+    private volatile LiveMetrics metrics = LiveMetrics.NONE;
 
     /**
      * Creates a watcher, and shares what it sees with the fleet.
@@ -71,6 +80,7 @@ public final class TopologyWatcher {
      */
     public TopologyWatcher(
             Fleet fleet,
+            StreamsGroups streams,
             Function<String, TopicUse> traffic,
             Supplier<List<String>> withOffsets,
             Function<String, Set<String>> committedTopics,
@@ -78,6 +88,7 @@ public final class TopologyWatcher {
             InstantSource clock) {
         this.fleet = fleet;
         this.registry = fleet.groups();
+        this.streams = streams;
         this.traffic = traffic;
         this.withOffsets = withOffsets;
         this.committedTopics = committedTopics;
@@ -93,9 +104,10 @@ public final class TopologyWatcher {
         return ids;
     }
 
-    /** Adds the applications that are only known from the brokers, or replaces them. */
-    public void include(DiscoveredGroups groups) {
+    /** Replaces the applications that are only known from the brokers, and the metrics of clients. */
+    public void include(DiscoveredGroups groups, LiveMetrics reported) {
         discovered = groups;
+        metrics = reported;
     }
 
     /** Notes what a leader has described, before other members list the changelogs that they restore. */
@@ -127,11 +139,12 @@ public final class TopologyWatcher {
     }
 
     /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
+    @Override
     public Set<String> groupIds() {
         Set<String> ids = idsHere();
         ids.addAll(withOffsets.get());
         ids.addAll(fleet.groupIds());
-        registry.streams().view().forEach(view -> ids.add(view.groupId()));
+        streams.view().forEach(view -> ids.add(view.groupId()));
         ids.addAll(discovered.ids());
         return ids;
     }
@@ -145,6 +158,7 @@ public final class TopologyWatcher {
     }
 
     /** Returns the topics of a group that reads any. Its offsets still tell them when no proxy remembers its traffic. */
+    @Override
     public Optional<Topics> topics(String groupId) {
         Predicate<Topics> hasInputs = topics -> !topics.inputs().isEmpty();
         return find(groupId).map(SeenTopology::topics).filter(hasInputs).or(() -> {
@@ -156,13 +170,14 @@ public final class TopologyWatcher {
         });
     }
 
-    /** Returns whether clients of a group use or have used this proxy. */
+    @Override
     public boolean isHere(String groupId) {
         return fleet.hasClientsHere(groupId);
     }
 
     /** Returns whether this proxy stores the versions of a group. It leaves that to the leader's proxy, if there is one.
      * Nothing is stored for a group without members, whose history may have been deleted. */
+    @Override
     public boolean isWriter(String groupId) {
         String leader = find(groupId).map(SeenTopology::leader).orElse("");
         Set<String> members = members(groupId);
@@ -175,7 +190,7 @@ public final class TopologyWatcher {
                                 .isPresent());
     }
 
-    /** Returns the ids of a group's members at all proxies. */
+    @Override
     public Set<String> members(String groupId) {
         return discovered
                 .find(groupId)
@@ -187,25 +202,44 @@ public final class TopologyWatcher {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns whether a group has the streams protocol and the topology with this id. */
-    public boolean runsTopology(String groupId, Uuid id) {
-        return streamsGroup(groupId)
-                .flatMap(GroupView::topology)
-                .filter(topology -> topology.id().equals(id))
-                .isPresent();
+    @Override
+    public int countMembersHere(String groupId) {
+        return streamsGroup(groupId).isPresent()
+                ? registry.countStreamsMembers(groupId)
+                : registry.membership(groupId)
+                        .map(known -> known.members().size())
+                        .orElse(0);
     }
 
-    /** Returns whether all clients of a group that this proxy has seen can push their description. */
-    public boolean canPush(String groupId) {
-        return streamsGroup(groupId)
-                .filter(view -> view.canPush() && view.partialTopology().isEmpty())
-                .isPresent();
+    /** Returns nothing while the metrics include those of a former member, which may have run another version. */
+    @Override
+    public ReportedSteps steps(String groupId, Set<String> members) {
+        return metrics.current(groupId)
+                .filter(reported -> reported.threads().stream().allMatch(thread -> members.contains(thread.memberId())))
+                .map(TopologyWatcher::stepsIn)
+                .orElse(ReportedSteps.NONE);
     }
 
-    /** Returns a group with the streams protocol, unless it has returned to the classic one. */
+    private static ReportedSteps stepsIn(ApplicationMetrics metrics) {
+        var steps = new ReportedSteps(new HashSet<>(), new HashMap<>(), new HashMap<>());
+        metrics.flows().stream().filter(flow -> !flow.task().isEmpty()).forEach(flow -> {
+            steps.nodes().add(flow.node());
+            if (flow.direction() == ApplicationMetrics.Direction.PRODUCED) {
+                add(steps.written(), flow.task(), flow.topic());
+            }
+        });
+        metrics.stores().forEach(store -> add(steps.stores(), store.task(), store.store()));
+        steps.nodes().remove("");
+        return steps;
+    }
+
+    private static void add(Map<String, Set<String>> names, String task, String name) {
+        names.computeIfAbsent(Tasks.subtopology(task), first -> new HashSet<>()).add(name);
+    }
+
+    @Override
     public Optional<GroupView> streamsGroup(String groupId) {
-        return registry.streams()
-                .view(groupId)
+        return streams.view(groupId)
                 .filter(view -> registry.layout(groupId).isEmpty()
                         || !registry.membership(groupId)
                                 .flatMap(Membership::protocol)
@@ -213,10 +247,11 @@ public final class TopologyWatcher {
     }
 
     /** Returns what all proxies have seen of a group, or else what the brokers say. */
+    @Override
     public Optional<SeenTopology> find(String groupId) {
         return discovered
                 .find(groupId)
-                .map(group -> SeenTopology.discovered(groupId, group))
+                .map(group -> ofDiscovered(groupId, group))
                 .or(() -> atProxies(groupId));
     }
 
@@ -247,6 +282,19 @@ public final class TopologyWatcher {
         return Optional.of(new Topics(inputs, List.of(), List.of(), List.of()))
                 .filter(any -> !inputs.isEmpty())
                 .map(topics -> new SeenTopology(Optional.empty(), Instant.EPOCH, "", List.of(), topics));
+    }
+
+    /** Changelogs are only found by their names, so they do not identify a version. */
+    private static SeenTopology ofDiscovered(String groupId, DiscoveredGroup group) {
+        List<String> inputs = group.topics().stream()
+                .filter(topic -> !InternalTopics.isRepartitionTopic(groupId, topic))
+                .toList();
+        return new SeenTopology(
+                group.topology(),
+                group.lastRunning().orElse(Instant.EPOCH),
+                "",
+                List.of(),
+                new Topics(inputs, List.of(), List.of(), group.changelogs()));
     }
 
     private SeenTopology ofStreams(GroupView group) {

@@ -8,13 +8,11 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.ClassicLayout;
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.group.Instances;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Roster;
-import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.group.StreamsObserver;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -30,11 +28,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The model of one cluster's groups: their members, instances, rebalances and current topologies. It learns them from
- * {@link MemberEvent}s. When memory is low, the least recently seen groups are evicted, and learned again when they return.
- *
- * <p>Members are known for all protocols, and {@link Memberships} says for how long. Only groups with the streams protocol
- * have a topology, which is in {@link #streams}.
+ * The members and rebalances of one cluster's groups, with all protocols. It learns them from {@link MemberEvent}s, and
+ * {@link Memberships} says for how long. When memory is low, the least recently seen groups are evicted, and learned again
+ * when they return.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -46,9 +42,7 @@ public final class GroupRegistry implements Feature {
      */
     private static final int PARTIAL_TOPOLOGY_SHARE_DIVISOR = 64;
 
-    private final StreamsGroups streams;
     private final AcceptedMembers accepted;
-    private final Instances instances;
     private final long maxPartialTopologyBytes;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
@@ -67,9 +61,7 @@ public final class GroupRegistry implements Feature {
         this.pauses = new PauseDetector(clock);
         this.memberships = new Memberships(share, nanoTime, clock, pauses);
         this.accepted = new AcceptedMembers(share, nanoTime);
-        this.instances = new Instances(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
-        this.streams = new StreamsGroups(share, maxPartialTopologyBytes, this::countStreamsMembers, nanoTime);
         this.nanoTime = nanoTime;
         this.clock = clock;
     }
@@ -86,8 +78,7 @@ public final class GroupRegistry implements Feature {
 
     /** Records what a coordinator has said about a member. */
     public void record(MemberEvent event) {
-        boolean isProven = event.origin().protocol() != Protocol.STREAMS || recordInStreamsGroup(event);
-        if (isProven || !(event instanceof MemberEvent.Rejected)) {
+        if (event.origin().protocol() != Protocol.STREAMS || accepted.record(event)) {
             memberships.record(event, now());
         }
         if (memberships.isFromConsumer(event)) {
@@ -101,16 +92,6 @@ public final class GroupRegistry implements Feature {
      */
     public void joining(MemberEvent.Origin origin, MemberEvent.Join join) {
         memberships.joining(origin, join, now());
-    }
-
-    /** Returns whether the sender is or was accepted on its connection. Any client can cause errors for another member. */
-    private boolean recordInStreamsGroup(MemberEvent event) {
-        if (!(event instanceof MemberEvent.Accepted alive)) {
-            return accepted.remove(event.origin());
-        }
-        accepted.add(alive);
-        streams.seen(event.origin().groupId());
-        return true;
     }
 
     /** Adds a listener. It gets each event on an event loop, after this registry has recorded it, and must return at once. */
@@ -148,22 +129,8 @@ public final class GroupRegistry implements Feature {
         return memberships.groupIds(now());
     }
 
-    /** Returns the groups with the streams protocol. */
-    public StreamsGroups streams() {
-        return streams;
-    }
-
-    /** Returns the members that have proven their membership on a connection. */
-    public AcceptedMembers accepted() {
-        return accepted;
-    }
-
     public PauseDetector pauses() {
         return pauses;
-    }
-
-    public Instances instances() {
-        return instances;
     }
 
     /** Returns whether the broker should be asked for the members of a group. */
@@ -198,7 +165,8 @@ public final class GroupRegistry implements Feature {
         return countStreamsMembers(groupId) > 0;
     }
 
-    private int countStreamsMembers(String groupId) {
+    /** Returns the number of members that send heartbeats of the streams protocol through this proxy. */
+    public int countStreamsMembers(String groupId) {
         return streamsMembers(groupId).map(members -> members.count(now())).orElse(0);
     }
 
@@ -236,7 +204,6 @@ public final class GroupRegistry implements Feature {
 
     /** Removes a streams group that was deleted. A classic group with its id stays. */
     public void forget(String groupId) {
-        streams.remove(groupId);
         streamsMembers(groupId).ifPresent(any -> memberships.remove(groupId));
     }
 

@@ -39,16 +39,24 @@ public final class MemberCountFilter
         String groupId = request.groupId();
         return call.<StreamsGroupHeartbeatResponseData>proceed(request).thenCompose(response -> {
             boolean isMember = response.errorCode() == Errors.NONE.code() && request.memberEpoch() >= 0;
-            if (!isMember || groups.startCounting(groupId).isEmpty()) {
+            if (!isMember) {
                 return CompletableFuture.completedFuture(response);
             }
-            return GroupQueries.describe(call, groupId).thenAccept(this::record).handle((counted, failure) -> {
-                if (failure != null) {
-                    log.debug("Cannot count the members of group {}", LogText.quoted(groupId), failure);
-                }
-                return response;
-            });
+            return CompletableFuture.completedFuture(groupId)
+                    .thenCompose(id -> countIfDue(id, call))
+                    .handle((counted, failure) -> {
+                        if (failure != null) {
+                            log.debug("Cannot count the members of group {}", LogText.quoted(groupId), failure);
+                        }
+                        return response;
+                    });
         });
+    }
+
+    private CompletableFuture<Void> countIfDue(String groupId, Call call) {
+        return groups.startCounting(groupId).isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : GroupQueries.describe(call, groupId).thenAccept(this::record);
     }
 
     private void record(DescribedGroup group) {

@@ -210,12 +210,6 @@ class ClassicGroupsTest {
         assertThat(broker.received(ApiKeys.DESCRIBE_GROUPS))
                 .as("the leader has shown everything")
                 .isEmpty();
-        assertThat(groups.streams().view())
-                .as("groups that may have a description")
-                .isEmpty();
-        assertThat(groups.accepted().find(a.connection.id(), "shop", "a"))
-                .as("the right to push")
-                .isEmpty();
     }
 
     @Test

@@ -6,14 +6,9 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.version.TopologyVersions;
-import dev.topoxy.filters.deploy.DeploymentFilters;
-import dev.topoxy.filters.deploy.RollingDeployments;
-import dev.topoxy.filters.deploy.TopologyChangeSettings;
-import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import dev.topoxy.filters.monitor.ModelSettings.DescriptionStore;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.judge.risk.ClientSettingsTracker;
 import dev.topoxy.filters.monitor.judge.risk.RiskChecks;
@@ -26,6 +21,7 @@ import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.filters.monitor.model.discovery.Discovery;
 import dev.topoxy.filters.monitor.observe.group.ConsumerGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
+import dev.topoxy.filters.monitor.observe.group.MemberCountFilter;
 import dev.topoxy.filters.monitor.observe.group.classic.ClassicGroups;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
@@ -43,21 +39,23 @@ import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Assembles all that a proxy knows about one cluster. As a {@link Feature}, it learns from the traffic of clients. It
- * takes all time and threads from one {@link TaskRunner}, and only reaches the outside through {@link BrokerQueries} and
- * the parts of its {@link ModelSettings}.
+ * Assembles the monitor of one cluster, which finds out how its applications are doing. As a {@link Feature}, it learns
+ * from the traffic of clients. It takes all time and threads from one {@link TaskRunner}, and only reaches the outside
+ * through {@link BrokerQueries}, the {@link Coordinator} and the parts of its {@link MonitorSettings}.
  *
- * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the model, while
+ * <p>A changed setting only replaces the parts that depend on it. One thread configures and closes the monitor, while
  * others use it.
  */
-public final class ClusterModel implements Feature, AutoCloseable {
+public final class Monitor implements Feature, AutoCloseable {
 
-    private static final ModelSettings ALL_OFF = new ModelSettings(
-            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
+    private static final MonitorSettings ALL_OFF =
+            new MonitorSettings(Optional.empty(), Optional.empty(), Optional.empty(), false, Norms.NONE);
 
-    private final ModelSetup setup;
+    private final MonitorSetup setup;
+    private final Coordinator coordinator;
     private final TaskRunner runner;
     private final ModelClock clock;
     private final BrokerQueries queries;
@@ -68,25 +66,23 @@ public final class ClusterModel implements Feature, AutoCloseable {
     private final Checkpoints checkpoints;
     private final OwnApplications own;
     private final TopologyWatcher topologies;
-    private final RollingDeployments deployments;
     private final Feature observers;
     private final Snapshots snapshots;
     private final Diagnostician diagnostician;
     private final TaskQueue diagnoses;
     private final TaskQueue brokerChecks;
 
-    private ModelSettings settings = ALL_OFF;
-    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+    private MonitorSettings settings = ALL_OFF;
     private Optional<TelemetryFilters> telemetry = Optional.empty();
     private Optional<FleetExchange> fleetExchange = Optional.empty();
     private Optional<Discovery> discovery = Optional.empty();
 
-    private volatile Optional<Applications> applications = Optional.empty();
     private volatile Feature features = Feature.NONE;
 
-    /** Creates a model that learns nothing until it is configured. */
-    public ClusterModel(ModelSetup setup, BrokerQueries queries, TaskRunner runner) {
+    /** Creates a monitor that learns nothing until it is configured. */
+    public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner runner) {
         this.setup = setup;
+        this.coordinator = coordinator;
         this.queries = queries;
         this.runner = runner;
         clock = runner.clock();
@@ -106,13 +102,13 @@ public final class ClusterModel implements Feature, AutoCloseable {
         ProducerCheckpoint.register(checkpoints, traffic, seen);
         topologies = new TopologyWatcher(
                 fleet,
+                coordinator.groups(),
                 group -> traffic.topicUse(group).orElse(TopicUse.NONE),
                 offsets.tracker()::groupIds,
                 offsets.tracker()::committedTopics,
                 share,
                 clock);
         groups.subscribe(topologies::record);
-        deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
         ClientSettingsTracker clients = new ClientSettingsTracker(traffic, fleet, checkpoints, share, clock);
         Waits waits = new Waits(setup, traffic, fleet, checkpoints, clock);
         observers = Feature.inOrder(List.of(
@@ -156,11 +152,10 @@ public final class ClusterModel implements Feature, AutoCloseable {
         });
     }
 
-    /** Applies settings. Connections that are open keep their filters and observers. */
-    public void configure(ModelSettings next) {
-        ModelSettings previous = settings;
+    /** Applies its own settings and those of the coordinator. Connections that are open keep their filters and observers. */
+    public void configure(MonitorSettings next) {
+        MonitorSettings previous = settings;
         settings = next;
-        configureDescriptions(previous);
         if (!next.telemetryInterval().equals(previous.telemetryInterval())
                 || !next.fleet().equals(previous.fleet())) {
             stopFleetExchange();
@@ -169,35 +164,15 @@ public final class ClusterModel implements Feature, AutoCloseable {
         configureTelemetry(previous);
         fleetExchange = fleetExchange.or(() -> next.fleet().map(this::startFleetExchange));
         configureDiscovery(previous);
+        topologies.include(discovered(), liveMetrics());
         features = attach();
         snapshots.use(newSources());
-        applications = isOn() ? Optional.of(newView()) : Optional.empty();
-        Optional<TopologyHistory> history =
-                next.descriptions().flatMap(store -> store.service().history());
+        Optional<TopologyHistory> history = coordinator.builtInStore();
         diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
         checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
     }
 
-    /** Returns false for a plain relay: no feature needs the model, and nobody can look at it. */
-    private boolean isOn() {
-        return setup.hasReaders() || descriptions.isPresent() || telemetry.isPresent() || discovery.isPresent();
-    }
-
-    private void configureDescriptions(ModelSettings previous) {
-        Optional<DescriptionStore> store = settings.descriptions();
-        deployments.configure(store.map(DescriptionStore::changes).orElse(TopologyChangeSettings.OFF));
-        if (!previous.descriptions().map(DescriptionStore::settings).equals(store.map(DescriptionStore::settings))) {
-            descriptions = store.map(each -> new TopologyDescriptionFilters(
-                    each.service(),
-                    each.settings(),
-                    groups,
-                    setup.topologyListener(),
-                    setup.groupsShare(),
-                    clock::nanoTime));
-        }
-    }
-
-    private void configureTelemetry(ModelSettings previous) {
+    private void configureTelemetry(MonitorSettings previous) {
         if (telemetry.isPresent() && settings.telemetryInterval().equals(previous.telemetryInterval())) {
             settings.telemetry().ifPresent(telemetry.get()::configure);
             return;
@@ -231,7 +206,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
         fleetExchange = Optional.empty();
     }
 
-    private void configureDiscovery(ModelSettings previous) {
+    private void configureDiscovery(MonitorSettings previous) {
         if (settings.discovery().equals(previous.discovery())) {
             return;
         }
@@ -240,52 +215,40 @@ public final class ClusterModel implements Feature, AutoCloseable {
                 .map(connector ->
                         new Discovery(setup.cluster(), fleet, connector, queries, setup.groupsShare(), runner));
         discovery.ifPresent(Discovery::start);
-        topologies.include(discovered());
     }
 
     private DiscoveredGroups discovered() {
         return discovery.map(DiscoveredGroups.class::cast).orElse(DiscoveredGroups.NONE);
     }
 
-    /** Returns all that takes part in a client's requests. A request passes the filters of its API from top to bottom. */
+    private LiveMetrics liveMetrics() {
+        return telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
+    }
+
     private Feature attach() {
+        // Members are only counted where heartbeats are decoded anyway.
+        Feature memberCounts =
+                coordinator.hasStore() ? connection -> List.of(new MemberCountFilter(groups)) : Feature.NONE;
         return Feature.inOrder(List.of(
-                descriptions.map(TopologyDescriptionFilters::restarts).orElse(Feature.NONE),
-                descriptions
-                        .<Feature>map(each -> new DeploymentFilters(deployments, each, traffic::inputs))
-                        .orElse(Feature.NONE),
-                descriptions.map(Feature.class::cast).orElse(Feature.NONE),
+                memberCounts,
                 telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
-                isOn() ? observers : Feature.NONE));
+                observers));
     }
 
     private ApplicationSources newSources() {
-        LiveMetrics live = telemetry.map(TelemetryFilters::metrics).orElse(LiveMetrics.NONE);
-        Optional<TopologyHistory> history = descriptions.map(TopologyDescriptionFilters::history);
-        Optional<DescriptionStore> store = settings.descriptions();
-        TopologyVersions versions = new TopologyVersions(
-                topologies,
-                live,
-                history,
-                store.map(each -> each.settings().maxBytes()).orElse(0),
-                store.map(DescriptionStore::lineage).orElse((group, version) -> {}),
-                setup.groupsShare(),
-                clock);
-        GroupCatalog catalog = new GroupCatalog(
-                setup.cluster(),
-                groups,
-                history,
-                versions,
-                deployments::find,
-                deployments::allowed,
-                setup.summaries(),
-                clock);
+        TopologyVersions versions = coordinator.newVersions(topologies, setup.groupsShare());
         return new ApplicationSources(
-                catalog, versions, live, discovered(), settings.exportsDiscovered(), settings.norms());
+                coordinator.newCatalog(versions),
+                versions,
+                liveMetrics(),
+                discovered(),
+                settings.exportsDiscovered(),
+                settings.norms());
     }
 
-    private Applications newView() {
-        Applications all = new Applications(snapshots, diagnostician, setup.telemetryShare());
+    /** Returns the applications that readers may see, until the next change of settings. */
+    public Applications newView() {
+        Applications all = new MonitoredApplications(snapshots, diagnostician, setup.telemetryShare());
         return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
     }
 
@@ -314,13 +277,14 @@ public final class ClusterModel implements Feature, AutoCloseable {
         features.relayStalled(length);
     }
 
-    /** Returns the applications that readers may see, or empty for a plain relay. */
-    public Optional<Applications> applications() {
-        return applications;
+    /** Returns the topics that a group is seen to read. */
+    public Set<String> inputs(String groupId) {
+        return traffic.inputs(groupId);
     }
 
-    public RollingDeployments deployments() {
-        return deployments;
+    /** Drops the members of a streams group that the broker no longer has. */
+    public void forget(String groupId) {
+        groups.forget(groupId);
     }
 
     /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */

@@ -1,13 +1,11 @@
 package dev.topoxy.filters.monitor;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
-import dev.topoxy.filters.description.TopologyListener;
 import dev.topoxy.filters.monitor.observe.telemetry.TelemetryListener;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 
 /**
- * What stays the same for the life of a {@link ClusterModel}.
+ * What stays the same for the life of a {@link Monitor}.
  *
  * @param cluster the name of the cluster
  * @param hasReaders whether anybody can look at the applications
@@ -15,13 +13,12 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
  * @param groupsShare holds groups, members, offsets and problems
  * @param telemetryShare holds the metrics that clients report
  */
-public record ModelSetup(
+public record MonitorSetup(
         String cluster,
         Mode mode,
         boolean hasReaders,
         boolean ownApplicationsOnly,
         HeapShare groupsShare,
         HeapShare telemetryShare,
-        TopologySummaryCache summaries,
-        TopologyListener topologyListener,
+
         TelemetryListener telemetryListener) {}

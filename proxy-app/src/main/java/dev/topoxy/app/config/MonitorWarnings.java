@@ -1,0 +1,32 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.filters.monitor.report.alert.AlertSettings;
+import java.util.stream.Stream;
+
+/** Warns of settings that need the monitor. They are no errors, so that one change is enough to turn it off. */
+final class MonitorWarnings {
+
+    private static final String NO_EFFECT =
+            "has no effect while " + ClusterSection.MONITOR.name() + " is false: remove one of the two";
+
+    private MonitorWarnings() {}
+
+    static void check(SectionReader cluster, ClusterConfig config, AlertSettings alerts) {
+        if (config.monitors()) {
+            return;
+        }
+        Stream.of(ClusterSection.QUERIES, ClusterSection.DISCOVER, ClusterSection.EXPORT_DISCOVERED)
+                .filter(key -> cluster.has(key) && cluster.getOrDefault(key))
+                .forEach(key -> cluster.warn(key, NO_EFFECT));
+        cluster.optionalSection(TelemetrySection.SECTION)
+                .filter(telemetry -> telemetry.getOrDefault(TelemetrySection.ENABLED))
+                .ifPresent(telemetry -> telemetry.warn(NO_EFFECT));
+        if (!config.norms().equals(Norms.NONE)) {
+            cluster.warn(ClusterSection.MONITOR, "is false, so the section normal has no effect on this cluster");
+        }
+        if (!alerts.routes().isEmpty()) {
+            cluster.warn(ClusterSection.MONITOR, "is false, so the webhook gets no problems of this cluster");
+        }
+    }
+}

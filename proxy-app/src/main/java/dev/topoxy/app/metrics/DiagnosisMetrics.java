@@ -1,0 +1,22 @@
+package dev.topoxy.app.metrics;
+
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
+import java.util.Map;
+
+/** Reports the problems of a cluster by kind, and the health of its diagnosis. Reports nothing while monitoring is off. */
+public record DiagnosisMetrics(String cluster, Applications applications) implements MetricSource {
+
+    @Override
+    public void collect(Samples out) {
+        applications.diagnosisHealth().ifPresent(diagnosis -> {
+            Map<Problem.Kind, Integer> problems = applications.problemCounts();
+            for (Problem.Kind kind : Problem.Kind.values()) {
+                out.add(Metric.APPLICATION_PROBLEMS, problems.getOrDefault(kind, 0), cluster, kind);
+            }
+            out.add(Metric.DIAGNOSIS_DURATION, diagnosis.duration(), cluster);
+            out.add(Metric.DIAGNOSIS_AGE, diagnosis.age(), cluster);
+            out.add(Metric.DIAGNOSIS_FAILURES, diagnosis.failures(), cluster);
+        });
+    }
+}

@@ -1,0 +1,129 @@
+package dev.topoxy.filters.coordinator;
+
+import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.JoinedTopologies;
+import dev.topoxy.filters.coordinator.version.RunningTopologies;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.coordinator.version.TopologyVersions;
+import dev.topoxy.filters.deploy.DeploymentFilters;
+import dev.topoxy.filters.deploy.RollingDeployments;
+import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.filters.description.TopologyDescriptionFilters;
+import dev.topoxy.filters.description.TopologyListener;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.support.ModelClock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Assembles what Topoxy does in place of the group coordinator of one cluster: topology descriptions (KIP-1331) and
+ * reviewed deployments. It has a heap share of its own, and needs nothing of the monitor.
+ *
+ * <p>One thread configures it. What it returns is thread-safe, and keeps the settings that it was created with.
+ */
+public final class Coordinator {
+
+    private final String cluster;
+    private final HeapShare share;
+    private final TopologySummaryCache summaries;
+    private final TopologyListener listener;
+    private final ModelClock clock;
+    private final StreamsGroups groups;
+    private final RollingDeployments deployments;
+
+    private Optional<CoordinatorSettings> settings = Optional.empty();
+    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+
+    /** Creates a coordinator without a description store. */
+    public Coordinator(
+            String cluster,
+            HeapShare share,
+            TopologySummaryCache summaries,
+            TopologyListener listener,
+            ModelClock clock) {
+        this.cluster = cluster;
+        this.share = share;
+        this.summaries = summaries;
+        this.listener = listener;
+        this.clock = clock;
+        groups = new StreamsGroups(share, clock::nanoTime);
+        deployments = new RollingDeployments(TopologyChangeSettings.OFF, share, clock::nanoTime, clock);
+    }
+
+    /** Applies settings, which are empty if descriptions are turned off. Groups and waiting deployments are kept. */
+    public void configure(Optional<CoordinatorSettings> next) {
+        deployments.configure(next.map(CoordinatorSettings::changes).orElse(TopologyChangeSettings.OFF));
+        if (!next.map(CoordinatorSettings::descriptions).equals(settings.map(CoordinatorSettings::descriptions))) {
+            descriptions = next.map(each -> new TopologyDescriptionFilters(
+                    each.service(), each.descriptions(), groups, listener, share, clock::nanoTime));
+        }
+        settings = next;
+    }
+
+    /**
+     * Returns what decides who becomes a member. It comes first, because no later filter may see the members that wait
+     * with a changed topology.
+     *
+     * @param inputsOfGroup returns the topics that a group is known to read, for the advice in the log
+     */
+    public Feature admission(Function<String, Set<String>> inputsOfGroup) {
+        return descriptions
+                .map(each -> Feature.inOrder(
+                        List.of(groups, each.restarts(), new DeploymentFilters(deployments, each, inputsOfGroup))))
+                .orElse(groups);
+    }
+
+    /** Returns the filters of KIP-1331. They come last, because they convert requests to the versions of the broker. */
+    public Feature descriptions() {
+        return descriptions.map(Feature.class::cast).orElse(Feature.NONE);
+    }
+
+    /** Returns a catalog of the stored descriptions, and of the streams groups that use this proxy. */
+    public GroupCatalog newCatalog() {
+        return newCatalog(newVersions(new JoinedTopologies(groups, clock), share));
+    }
+
+    /** Returns a catalog of the stored descriptions, and of the groups that the given versions know. */
+    public GroupCatalog newCatalog(TopologyVersions versions) {
+        return new GroupCatalog(
+                cluster, history(), versions, deployments::find, deployments::allowed, summaries, clock);
+    }
+
+    /** Returns what compares running topologies with the stored ones, and keeps its results in the given heap share. */
+    public TopologyVersions newVersions(RunningTopologies running, HeapShare results) {
+        return new TopologyVersions(
+                running,
+                history(),
+                settings.map(each -> each.descriptions().maxBytes()).orElse(0),
+                settings.map(CoordinatorSettings::lineage).orElse((group, version) -> {}),
+                results,
+                clock);
+    }
+
+    private Optional<TopologyHistory> history() {
+        return descriptions.map(TopologyDescriptionFilters::history);
+    }
+
+    /** Returns whether there is a description store or a plugin. */
+    public boolean hasStore() {
+        return settings.isPresent();
+    }
+
+    /** Returns the description store, unless it is a custom plugin. */
+    public Optional<TopologyHistory> builtInStore() {
+        return settings.flatMap(each -> each.service().history());
+    }
+
+    public StreamsGroups groups() {
+        return groups;
+    }
+
+    public RollingDeployments deployments() {
+        return deployments;
+    }
+}

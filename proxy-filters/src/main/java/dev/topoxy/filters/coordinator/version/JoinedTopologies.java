@@ -1,0 +1,63 @@
+package dev.topoxy.filters.coordinator.version;
+
+import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
+import dev.topoxy.filters.group.GroupView;
+import dev.topoxy.filters.group.StreamsGroups;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The topologies with which members have joined streams groups through this proxy. */
+public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implements RunningTopologies {
+
+    @Override
+    public Set<String> groupIds() {
+        return groups.view().map(GroupView::groupId).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Optional<GroupView> streamsGroup(String groupId) {
+        return groups.view(groupId);
+    }
+
+    @Override
+    public Optional<SeenTopology> find(String groupId) {
+        return groups.view(groupId)
+                .filter(group -> group.partialTopology().isPresent())
+                .map(group -> new SeenTopology(
+                        group.partialTopology(), clock.instant().minus(group.lastSeen()), "", List.of(), Topics.NONE));
+    }
+
+    @Override
+    public Optional<Topics> topics(String groupId) {
+        return Optional.empty();
+    }
+
+    @Override
+    public ReportedSteps steps(String groupId, Set<String> members) {
+        return ReportedSteps.NONE;
+    }
+
+    @Override
+    public Set<String> members(String groupId) {
+        return Set.of();
+    }
+
+    @Override
+    public int countMembersHere(String groupId) {
+        return groups.view(groupId).map(GroupView::members).orElse(0);
+    }
+
+    @Override
+    public boolean isHere(String groupId) {
+        return groups.knows(groupId);
+    }
+
+    /** Only the members at all proxies show whether one version has replaced another. */
+    @Override
+    public boolean isWriter(String groupId) {
+        return false;
+    }
+}
