@@ -45,6 +45,8 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
         Optional<String> level = variable(LEVEL);
         root.setLevel(level(level));
         context.getLogger("org.apache.kafka").setLevel(Level.WARN);
+        // It logs errors that it also returns, such as that of a deleted topic. Its callers report those that matter.
+        context.getLogger("org.apache.kafka.clients.admin.internals").setLevel(Level.OFF);
         context.getLogger("io.netty").setLevel(Level.INFO);
         context.getLogger(AuditLog.NAME).setLevel(Level.INFO);
         invalidLevel(level).ifPresent(context.getLogger(LogbackConfigurator.class)::warn);
