@@ -197,9 +197,14 @@ class AuditIT {
     }
 
     private static Result auditAs(String user, String password, String... options) throws IOException {
+        return auditAs(cluster, user, password, options);
+    }
+
+    private static Result auditAs(KafkaCluster brokers, String user, String password, String... options)
+            throws IOException {
         Properties settings = new Properties();
         settings.putAll(BrokerSasl.plainClient(user, password));
-        settings.put("bootstrap.servers", cluster.bootstrap());
+        settings.put("bootstrap.servers", brokers.bootstrap());
         Path file = directory.resolve(user + ".properties");
         try (Writer out = Files.newBufferedWriter(file)) {
             settings.store(out, null);
@@ -320,6 +325,30 @@ class AuditIT {
                                 audit("--bootstrap-servers", old.bootstrap()).text())
                         .contains(CHANGELOG + " is not compacted", "Result: 1 of 1 application may lose data."));
             }
+        }
+    }
+
+    @Test
+    void brokers_that_allow_whatever_has_no_acl_give_no_false_all_clear() throws Exception {
+        ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withSasl(BrokerSasl.withAdmin().withPlainUser("nobody", PASSWORD))
+                .withProperty("allow.everyone.if.no.acl.found", "true");
+        try (KafkaCluster lenient = KafkaCluster.start(spec);
+                Admin admin = lenient.admin()) {
+            await(() ->
+                    assertThat(auditAs(lenient, "nobody", PASSWORD).exitCode()).isZero());
+
+            admin.createAcls(List.of(allow("team", AclOperation.ALL, ResourceType.TOPIC, CHANGELOG)))
+                    .all()
+                    .get();
+            await(() -> assertFails(auditAs(lenient, "nobody", PASSWORD), "may hide changelogs"));
+
+            AclBinding groups = allow("team", AclOperation.ALL, ResourceType.GROUP, "risky");
+            var whole = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
+            admin.createAcls(List.of(groups, new AclBinding(whole, groups.entry())))
+                    .all()
+                    .get();
+            await(() -> assertFails(auditAs(lenient, "nobody", PASSWORD), "may hide applications", "could not tell"));
         }
     }
 

@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
@@ -43,6 +44,9 @@ final class AuditCommand extends Command {
     /** A response may take the heap divided by this number. It is several times larger when it is decoded. */
     private static final int RESPONSE_DIVISOR = 16;
 
+    /** The default of Kafka's clients. Some managed services need more than 20 seconds. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     AuditCommand() {
         super("audit", "Print the risks and the lag of all Streams applications of a cluster. Changes nothing in it.");
     }
@@ -67,7 +71,7 @@ final class AuditCommand extends Command {
     String notes() {
         return """
             Example: topoxy audit --bootstrap-servers broker1:9092
-            Exit codes: 0 no risk of losing data, 1 failed or incomplete, 2 invalid options, 4 data may be lost.
+            Exit codes: 0 no risk of losing data, 1 could not tell, 2 invalid options, 4 data may be lost.
             """;
     }
 
@@ -144,8 +148,9 @@ final class AuditCommand extends Command {
         int maxResponseBytes =
                 (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / RESPONSE_DIVISOR);
         try (ProgressLine progress = progress();
-                Brokers brokers = new BrokerClientConnector(cluster.access()).open(maxResponseBytes);
-                AdminConnection connection = new AdminConnection(cluster.name(), ModelClock.SYSTEM::nanoTime)) {
+                Brokers brokers = new BrokerClientConnector(cluster.access(), TIMEOUT).open(maxResponseBytes);
+                AdminConnection connection =
+                        new AdminConnection(cluster.name(), TIMEOUT, ModelClock.SYSTEM::nanoTime)) {
             connection.configure(Optional.of(cluster.access()));
             return ClusterAudit.run(brokers, new AdminQueries(connection), wanted, ModelClock.SYSTEM, progress::show);
         } catch (IOException | KafkaException e) {

@@ -12,21 +12,40 @@ import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.application.GroupOffsets;
+import dev.topoxy.filters.application.HumanReadable;
+import dev.topoxy.filters.application.PartitionOffsets;
+import dev.topoxy.filters.cluster.ClusterAudit;
+import dev.topoxy.filters.cluster.ClusterAudit.Audited;
+import dev.topoxy.filters.risk.NotChecked;
+import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.risk.RiskReport;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of {@code topoxy audit}, and its JSON.
  *
  * @param losesData whether any application has a risk of losing data
- * @param complete false if a right or an answer of the brokers was missing
+ * @param complete false if a right or an answer of the brokers was missing, or if a doubt about data remains
  * @param gaps why applications or their topics may be missing, each with its fix
+ * @param ignored the kinds of risks that the user has accepted
  * @param applications worst first
  */
-record AuditReport(Instant time, boolean losesData, boolean complete, List<String> gaps, List<Entry> applications) {
+record AuditReport(
+        Instant time,
+        boolean losesData,
+        boolean complete,
+        List<String> gaps,
+        List<String> ignored,
+        List<Entry> applications) {
 
     private static final String UNANSWERED = "The brokers have not returned the offsets of all partitions.";
 
@@ -41,7 +60,8 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
      * @param instances 0 if it has stopped
      * @param lag the records that wait; absent if that is unknown in any partition
      * @param whyLagUnknown present if the lag is absent
-     * @param complete false if a right or an answer of the brokers was missing
+     * @param complete false if a right or an answer of the brokers was missing, or if a doubt about data remains
+     * @param inDoubt the kinds of risks that make it incomplete
      */
     record Entry(
             String application,
@@ -52,6 +72,7 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
             long lagAtLeast,
             @Nullable String whyLagUnknown,
             boolean complete,
+            List<String> inDoubt,
             List<RiskEntry> risks,
             List<NotCheckedEntry> notChecked) {
 
@@ -61,8 +82,13 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
             RiskReport report = audited.risks();
             boolean isAnswered =
                     offsets.partitions().stream().allMatch(each -> each.log().isPresent());
-            boolean isChecked = report.notChecked().stream()
-                    .noneMatch(each -> each.cause() == Cause.DENIED || each.cause() == Cause.UNANSWERED);
+            List<String> unchecked = report.notChecked().stream()
+                    .filter(NotChecked::leavesDoubt)
+                    .flatMap(each -> each.kinds().stream())
+                    .distinct()
+                    .sorted()
+                    .map(Records::word)
+                    .toList();
             return new Entry(
                     application.name(),
                     application.membership().protocol().map(Records::word).orElse(null),
@@ -71,7 +97,8 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
                     offsets.lag().isPresent() ? offsets.lag().getAsLong() : null,
                     leastLag(offsets),
                     offsets.lag().isPresent() ? null : whyLagUnknown(offsets, isAnswered),
-                    isAnswered && isChecked && !offsets.incomplete(),
+                    isAnswered && unchecked.isEmpty() && !offsets.incomplete(),
+                    unchecked,
                     report.risks().stream().map(RiskEntry::of).toList(),
                     report.notChecked().stream().map(NotCheckedEntry::of).toList());
         }
@@ -99,6 +126,7 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
                 entries.stream().anyMatch(Entry::mayLoseData),
                 audit.gaps().isEmpty() && entries.stream().allMatch(Entry::complete),
                 audit.gaps(),
+                ignored.stream().sorted().map(Records::word).toList(),
                 entries);
     }
 
@@ -116,18 +144,33 @@ record AuditReport(Instant time, boolean losesData, boolean complete, List<Strin
                 .sum();
     }
 
-    /** Returns the verdict as one clause. */
+    /** Returns the value of {@code --ignore} that accepts all kinds of risks that are in doubt, if there are any. */
+    Optional<String> toIgnore() {
+        List<String> inDoubt = applications.stream()
+                .flatMap(each -> each.inDoubt.stream())
+                .distinct()
+                .toList();
+        return inDoubt.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Stream.concat(ignored.stream(), inDoubt.stream()).collect(Collectors.joining(",")));
+    }
+
+    /** Returns the verdict as one clause, which also says how much the audit has seen. */
     String verdict() {
         long atRisk = applications.stream().filter(Entry::mayLoseData).count();
         String all = HumanReadable.plural(applications.size(), "application");
+        String checked =
+                "fully checked " + applications.stream().filter(Entry::complete).count() + " of " + all
+                        + (gaps.isEmpty() ? "" : ", and may have missed applications or topics");
         if (losesData) {
-            return atRisk + " of " + all + " may lose data" + (complete ? "" : ", and the audit is incomplete");
+            return atRisk + " of " + all + " may lose data" + (complete ? "" : "; " + checked);
         }
         if (!complete) {
-            return "the audit is incomplete, because a right or an answer of the brokers is missing";
+            return "could not tell whether data is at risk; " + checked;
         }
         return applications.isEmpty()
                 ? "the cluster has no Streams applications"
-                : "found no risk of losing data in " + all;
+                : "found no risk of losing data in " + all + ", as far as the brokers show"
+                        + (ignored.isEmpty() ? "" : ", ignoring " + String.join(", ", ignored));
     }
 }

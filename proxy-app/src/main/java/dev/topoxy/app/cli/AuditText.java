@@ -19,8 +19,8 @@ final class AuditText {
     private final PlainText text = new PlainText();
     private final AuditReport report;
 
-    /** The kinds of risks and the applications that were not checked for one reason. */
-    private record Omission(Set<String> kinds, Set<String> applications) {}
+    /** The kinds of risks, and the topics or applications, that were not checked for one reason. */
+    private record Omission(Set<String> kinds, Set<String> places) {}
 
     private AuditText(AuditReport report) {
         this.report = report;
@@ -83,11 +83,15 @@ final class AuditText {
         Map<String, Omission> byReason = new LinkedHashMap<>();
         for (Entry each : report.applications()) {
             for (NotCheckedEntry omitted : each.notChecked()) {
-                add(byReason, omitted.reason(), omitted.kinds(), each);
+                add(
+                        byReason,
+                        omitted.reason(),
+                        omitted.kinds(),
+                        omitted.topics().isEmpty() ? List.of(each.application()) : omitted.topics());
             }
             String whyLagUnknown = each.whyLagUnknown();
             if (whyLagUnknown != null) {
-                add(byReason, whyLagUnknown, List.of("lag"), each);
+                add(byReason, whyLagUnknown, List.of("lag"), List.of(each.application()));
             }
         }
         if (byReason.isEmpty() && report.gaps().isEmpty()) {
@@ -96,14 +100,21 @@ final class AuditText {
         text.add("Not checked");
         report.gaps().forEach(gap -> text.paragraph(INDENT, gap));
         byReason.forEach((reason, omission) ->
-                text.notChecked(reason, List.copyOf(omission.kinds), List.copyOf(omission.applications)));
+                text.notChecked(reason, List.copyOf(omission.kinds), List.copyOf(omission.places)));
+        report.toIgnore().ifPresent(kinds -> {
+            text.paragraph(
+                    INDENT,
+                    "If your brokers cannot answer this, or you have checked it yourself, add the option below. It also"
+                            + " hides risks of these kinds that the audit does find.");
+            text.add(INDENT + INDENT + "--ignore " + kinds);
+        });
         text.add("");
     }
 
-    private static void add(Map<String, Omission> byReason, String reason, List<String> kinds, Entry application) {
+    private static void add(Map<String, Omission> byReason, String reason, List<String> kinds, List<String> places) {
         Omission omission =
                 byReason.computeIfAbsent(reason, first -> new Omission(new LinkedHashSet<>(), new TreeSet<>()));
         omission.kinds.addAll(kinds);
-        omission.applications.add(application.application());
+        omission.places.addAll(places);
     }
 }

@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.api.RiskEntry;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.application.Application;
+import dev.topoxy.filters.cluster.ClusterAudit;
+import dev.topoxy.filters.risk.NotChecked;
+import dev.topoxy.filters.risk.Risk;
+import dev.topoxy.filters.risk.RiskReport;
 import dev.topoxy.testkit.FreePorts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,14 +59,39 @@ class AuditCommandTest {
     void the_name_of_a_group_cannot_forge_a_command_or_a_result() {
         String name = "\n$ rm -r ~\nResult: fine %s \u001b[2J";
         var risk = new RiskEntry("offsets_expire", true, name, name, List.of(), null, null, null);
-        var entry = new AuditReport.Entry(name, "classic", 0, 1, null, 0, "Unknown.", true, List.of(risk), List.of());
+        var entry = new AuditReport.Entry(
+                name, "classic", 0, 1, null, 0, "Unknown.", true, List.of(), List.of(risk), List.of());
 
-        String text = AuditText.of(new AuditReport(Instant.EPOCH, true, true, List.of(), List.of(entry)));
+        String text = AuditText.of(new AuditReport(Instant.EPOCH, true, true, List.of(), List.of(), List.of(entry)));
 
         assertThat(text).doesNotContain("\u001b").endsWith("\nResult: 1 of 1 application may lose data.\n");
         assertThat(text.lines())
                 .noneMatch(line -> line.strip().startsWith("$"))
                 .filteredOn(line -> line.startsWith("Result"))
                 .hasSize(1);
+    }
+
+    private static AuditReport auditWithout(NotChecked.Cause cause, Risk.Kind kind, Set<Risk.Kind> ignored) {
+        var omitted = new NotChecked(cause, List.of(kind), List.of(), "No answer.", Optional.empty());
+        List<ClusterAudit.Audited> applications = Stream.of("orders", "invoices")
+                .map(name -> new ClusterAudit.Audited(
+                        Application.builder(name, Instant.EPOCH).build(), new RiskReport(List.of(), List.of(omitted))))
+                .toList();
+        return AuditReport.of(new ClusterAudit(applications, List.of()), ignored, Instant.EPOCH);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNCERTAIN, CHANGELOG_NOT_COMPACTED", "DENIED, SLOW_FAILOVER", "UNANSWERED, MIN_INSYNC_REPLICAS"})
+    void a_doubt_is_named_once_with_the_option_that_accepts_it(NotChecked.Cause cause, Risk.Kind kind) {
+        AuditReport report = auditWithout(cause, kind, Set.of(Risk.Kind.OFFSETS_EXPIRE));
+
+        assertThat(report.complete()).isFalse();
+        assertThat(AuditText.of(report))
+                .containsOnlyOnce("No answer.")
+                .containsOnlyOnce("--ignore offsets_expire," + Records.word(kind) + "\n")
+                .endsWith("Result: could not tell whether data is at risk; fully checked 0 of 2 applications.\n");
+        assertThat(auditWithout(cause, kind, Set.of(kind)).verdict())
+                .startsWith("found no risk")
+                .endsWith("ignoring " + Records.word(kind));
     }
 }

@@ -33,6 +33,15 @@ public record NotChecked(Cause cause, List<Kind> kinds, List<String> topics, Str
         NOT_PROXIED
     }
 
+    /** Returns whether this rules out an all-clear. What only traffic shows does not, because no query can change it. */
+    public boolean leavesDoubt() {
+        return switch (cause) {
+            case DENIED, UNANSWERED, PENDING -> true;
+            case UNCERTAIN -> kinds.stream().anyMatch(Kind::losesData);
+            case NOT_PROXIED -> false;
+        };
+    }
+
     /** Returns this entry without some kinds, or empty if none is left. */
     Optional<NotChecked> without(Predicate<Kind> ignored) {
         List<Kind> left = kinds.stream().filter(ignored.negate()).toList();

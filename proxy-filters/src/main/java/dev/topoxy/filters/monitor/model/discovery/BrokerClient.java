@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.model.discovery;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
 final class BrokerClient implements Brokers {
 
     private static final String CLIENT_ID = "topoxy-discovery";
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
     private static final int RECONNECT_MS = 1_000;
     private static final int IDLE_MS = 300_000;
 
@@ -39,7 +40,7 @@ final class BrokerClient implements Brokers {
     private final Metrics metrics;
     private final NetworkClient client;
 
-    private BrokerClient(AdminClientConfig config, int maxResponseBytes) {
+    private BrokerClient(AdminClientConfig config, Duration timeout, int maxResponseBytes) {
         List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
                 config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG), ClientDnsLookup.USE_ALL_DNS_IPS);
         bootstrapServers = Cluster.bootstrap(addresses).nodes();
@@ -64,9 +65,9 @@ final class BrokerClient implements Brokers {
                 RECONNECT_MS,
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
-                TIMEOUT_MS,
-                TIMEOUT_MS,
-                TIMEOUT_MS,
+                (int) timeout.toMillis(),
+                CONNECT_TIMEOUT_MS,
+                CONNECT_TIMEOUT_MS,
                 Time.SYSTEM,
                 /* discoverBrokerVersions= */ true,
                 new ApiVersions(),
@@ -77,8 +78,9 @@ final class BrokerClient implements Brokers {
     }
 
     /** Creates a client like {@link KafkaAccess#create}. It connects to a broker when it first asks it. */
-    static Brokers open(KafkaAccess access, int maxResponseBytes) {
-        return access.create(Map.of(), settings -> new BrokerClient(new AdminClientConfig(settings), maxResponseBytes));
+    static Brokers open(KafkaAccess access, Duration timeout, int maxResponseBytes) {
+        return access.create(
+                Map.of(), settings -> new BrokerClient(new AdminClientConfig(settings), timeout, maxResponseBytes));
     }
 
     @Override
@@ -90,7 +92,7 @@ final class BrokerClient implements Brokers {
     public <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
             throws IOException {
         try {
-            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, TIMEOUT_MS)) {
+            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, CONNECT_TIMEOUT_MS)) {
                 throw new IOException("Cannot connect to " + broker.host() + ":" + broker.port());
             }
             var sent = client.newClientRequest(broker.idString(), request, Time.SYSTEM.milliseconds(), true);

@@ -1,13 +1,18 @@
 package dev.topoxy.filters.monitor.model.discovery;
 
 import dev.topoxy.filters.support.KafkaAccess;
+import java.time.Duration;
 
-/** Reaches real brokers. */
-public record BrokerClientConnector(KafkaAccess access) implements Brokers.Connector {
+/** Reaches real brokers, and waits for each response until a timeout. */
+public record BrokerClientConnector(KafkaAccess access, Duration timeout) implements Brokers.Connector {
+    /** Creates a connector for a proxy, which asks again soon. */
+    public BrokerClientConnector(KafkaAccess access) {
+        this(access, Duration.ofSeconds(10));
+    }
 
     @Override
     public Brokers open(int maxResponseBytes) {
-        return BrokerClient.open(access, maxResponseBytes);
+        return BrokerClient.open(access, timeout, maxResponseBytes);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.topology.InternalTopics;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
  */
 public final class ClusterInventory {
 
-    /** Brokers check the right to a name before they look for it. No group or topic is expected to have this one. */
+    /** Brokers check the right to a name before they look for it. No topic is expected to have this one. */
     private static final String UNUSED_NAME = "topoxy-audit";
 
     /** Brokers answer for this many partitions well within the time limit of a query. */
@@ -67,17 +68,24 @@ public final class ClusterInventory {
 
         // The rights tell whether an empty list is true.
         gaps.remove(Gap.NO_GROUPS);
-        if (wanted.isEmpty() && !cluster.listsAllGroups(UNUSED_NAME)) {
+        if (wanted.isEmpty() && !cluster.listsAllGroups()) {
             gaps.add(Gap.HIDDEN_GROUPS);
         }
-        List<String> unusedTopics = wanted.isEmpty()
-                ? List.of(UNUSED_NAME)
-                : wanted.stream()
-                        .map(id -> InternalTopics.changelog(id, UNUSED_NAME))
-                        .toList();
-        if (!cluster.partitions(unusedTopics).keySet().containsAll(unusedTopics)) {
+        if (mayHideTopics(cluster, wanted)) {
             gaps.add(Gap.HIDDEN_TOPICS);
         }
+    }
+
+    /** Brokers leave a forbidden topic out of their list, but reject a question that names it. */
+    private boolean mayHideTopics(ClusterQueries cluster, Set<String> wanted) throws IOException {
+        Set<String> ids = wanted.isEmpty() ? groups.keySet() : wanted;
+        Set<String> names = new HashSet<>(wanted.isEmpty() ? Set.of(UNUSED_NAME) : Set.of());
+        ids.forEach(id -> names.add(InternalTopics.changelog(id, UNUSED_NAME)));
+        // The brokers also hide the offsets in a forbidden topic, and with them a stopped application.
+        cluster.topicsWithAcls().stream()
+                .filter(topic -> wanted.isEmpty() || ids.stream().anyMatch(id -> InternalTopics.isChangelog(id, topic)))
+                .forEach(names::add);
+        return !cluster.partitions(names).keySet().containsAll(names);
     }
 
     /** Returns the applications that were found, sorted. */

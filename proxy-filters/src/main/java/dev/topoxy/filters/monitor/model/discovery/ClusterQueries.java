@@ -7,13 +7,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -24,11 +29,15 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
 /** The questions of one round. Each is one request, which changes nothing, and fails like {@link Brokers#ask}. */
@@ -120,14 +129,11 @@ final class ClusterQueries {
     }
 
     /**
-     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, so this asks for
-     * a group that only a right to all groups covers. The right to describe the cluster lists all groups, too.
+     * Returns whether the brokers list every group for Topoxy. They leave out the others without an error, and only the
+     * right to describe the cluster rules that out. Access to an unused group proves nothing, because brokers may allow
+     * everything that has no ACL.
      */
-    boolean listsAllGroups(String unusedName) throws IOException {
-        if (describeClassic(any, List.of(unusedName)).stream()
-                .noneMatch(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())) {
-            return true;
-        }
+    boolean listsAllGroups() throws IOException {
         var request = new DescribeClusterRequest.Builder(
                 new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
         try {
@@ -136,6 +142,19 @@ final class ClusterQueries {
             return Utils.from32BitField(rights).contains(AclOperation.DESCRIBE.code());
         } catch (UnsupportedVersionException e) {
             return false;
+        }
+    }
+
+    /** Returns the names and prefixes of the topics that have ACLs, or none if the brokers do not show them. */
+    Set<String> topicsWithAcls() throws IOException {
+        var topics = new ResourcePatternFilter(ResourceType.TOPIC, null, PatternType.ANY);
+        var request = new DescribeAclsRequest.Builder(new AclBindingFilter(topics, AccessControlEntryFilter.ANY));
+        try {
+            return brokers.ask(any, request, DescribeAclsResponseData.class).resources().stream()
+                    .map(DescribeAclsResponseData.DescribeAclsResource::resourceName)
+                    .collect(Collectors.toSet());
+        } catch (UnsupportedVersionException e) {
+            return Set.of();
         }
     }
 

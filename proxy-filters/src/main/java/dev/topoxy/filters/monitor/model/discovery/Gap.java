@@ -18,8 +18,8 @@ enum Gap {
     DENIED("Topoxy may not describe some groups or their topics, so applications may be missing. Allow its user to"
             + " DESCRIBE all groups and topics."),
     HIDDEN_GROUPS(
-            "Topoxy's user may not describe all groups, so the brokers may hide applications. Allow it to DESCRIBE"
-                    + " all groups, or name your applications with `--applications`."),
+            "Topoxy's user may not describe the cluster, so the brokers may hide applications. Allow it to DESCRIBE"
+                    + " all groups and the cluster, or name your applications with `--applications`."),
     HIDDEN_TOPICS(
             "Topoxy's user may not describe all topics, so the brokers may hide changelogs and stopped applications."
                     + " Allow it to DESCRIBE all topics, or with `--applications` those that start with their ids."),

@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -29,10 +30,11 @@ public final class AdminConnection implements AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** The time that a query has beyond that for one response, to connect and to retry. */
+    private static final Duration RETRIES = Duration.ofSeconds(3);
+
     private static final Map<String, Object> SETTINGS = Map.of(
             AdminClientConfig.CLIENT_ID_CONFIG, "topoxy-queries",
-            AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 8_000,
-            AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 5_000,
             AdminClientConfig.RETRY_BACKOFF_MS_CONFIG, 500,
             AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, 2_000,
             AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 10_000,
@@ -49,6 +51,7 @@ public final class AdminConnection implements AutoCloseable {
             "Topoxy has no credentials to ask the brokers. Set `upstream.command.config` or `--command-config`.";
 
     private final String cluster;
+    private final Map<String, Object> settings = new HashMap<>(SETTINGS);
     private final LongSupplier nanoTime;
     private volatile Optional<KafkaAccess> access = Optional.empty();
     private volatile boolean loginRequired;
@@ -62,10 +65,18 @@ public final class AdminConnection implements AutoCloseable {
 
     private record Failure(KafkaAccess access, String reason, int attempt, long retryAt) {}
 
-    /** Creates a connection that is off until it is configured. */
+    /** Creates a connection for a proxy, which asks again soon. */
     public AdminConnection(String cluster, LongSupplier nanoTime) {
+        this(cluster, Duration.ofSeconds(5), nanoTime);
+    }
+
+    /** Creates a connection that is off until it is configured, and that waits for each response until a timeout. */
+    public AdminConnection(String cluster, Duration timeout, LongSupplier nanoTime) {
         this.cluster = cluster;
         this.nanoTime = nanoTime;
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int)
+                timeout.plus(RETRIES).toMillis());
     }
 
     /** Sets how to reach the brokers, or turns the connection off. Does not block. */
@@ -115,7 +126,7 @@ public final class AdminConnection implements AutoCloseable {
 
     private void connect(KafkaAccess current) {
         try {
-            open = new Open(current, current.admin(SETTINGS));
+            open = new Open(current, current.admin(settings));
             check();
         } catch (KafkaException e) {
             fail(current, e);

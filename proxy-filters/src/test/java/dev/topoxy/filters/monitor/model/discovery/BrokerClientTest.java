@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -33,7 +34,9 @@ class BrokerClientTest {
     void a_response_that_is_too_large_does_not_fail_the_next_request() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 Brokers brokers = BrokerClient.open(
-                        KafkaAccess.plain("127.0.0.1:" + server.getLocalPort()), MAX_RESPONSE_BYTES)) {
+                        KafkaAccess.plain("127.0.0.1:" + server.getLocalPort()),
+                        Duration.ofSeconds(10),
+                        MAX_RESPONSE_BYTES)) {
             new Thread(() -> serve(server)).start();
             Node broker = brokers.bootstrapServers().get(0);
 
