@@ -7,7 +7,6 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
-import dev.topoxy.testkit.SharedBrokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +43,9 @@ class ProblemsAfterRestartIT {
     @TempDir
     Path directory;
 
-    private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+    /** On a shared broker, the stopped groups of other tests could crowd out the one that is looked for. */
+    private final KafkaCluster cluster = KafkaCluster.start(KafkaArtifacts.V4_3);
+
     private final List<Gateway> gateways = new ArrayList<>();
 
     private record Gateway(String store, ProxyProcess process, ShownApplication shown) {
@@ -66,8 +67,9 @@ class ProblemsAfterRestartIT {
     }
 
     @AfterEach
-    void stopProxies() {
+    void stopAll() {
         gateways.forEach(gateway -> gateway.process.close());
+        cluster.close();
     }
 
     @Test

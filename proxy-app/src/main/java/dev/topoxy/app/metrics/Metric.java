@@ -246,6 +246,11 @@ public enum Metric {
             Kind.COUNTER,
             "Internal errors of the diagnosis. The affected applications are `unknown`.",
             "cluster"),
+    BROKER_QUERIES(
+            "topoxy_broker_queries",
+            Kind.COUNTER,
+            "Topoxy's own [queries](applications.md#queries) to the brokers.",
+            "cluster"),
     WEBHOOK_MESSAGES(
             "topoxy_webhook_messages",
             Kind.COUNTER,

@@ -10,6 +10,7 @@ import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.DiagnosisMetrics;
 import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.QueryMetrics;
 import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
 import dev.topoxy.app.metrics.TelemetryMetrics;
@@ -195,6 +196,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         next.telemetry().map(any -> telemetryMetrics),
                         applications().map(all -> new GroupCatalogMetrics(all.groups(), all.sizes())),
                         applications().map(all -> new DiagnosisMetrics(name, all)),
+                        Optional.of(new QueryMetrics(name, brokers.budget())),
                         alerts.routes().stream().findAny().map(any -> new WebhookMetrics(name, webhooks)))
                 .<MetricSource>flatMap(Optional::stream)
                 .toList();

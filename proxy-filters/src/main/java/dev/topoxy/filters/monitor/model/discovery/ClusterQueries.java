@@ -28,7 +28,9 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
@@ -49,6 +51,8 @@ final class ClusterQueries {
     private final Node any;
 
     private final List<Node> nodes;
+
+    private int requests = 1;
 
     private ClusterQueries(Brokers brokers, Node any, List<Node> nodes) {
         this.brokers = brokers;
@@ -80,14 +84,25 @@ final class ClusterQueries {
         return nodes;
     }
 
+    /** Returns the cost of this round so far. One request to each broker is one query. */
+    int queries() {
+        return (int) Math.ceil((double) requests / Math.max(1, nodes.size()));
+    }
+
+    private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, Class<R> type)
+            throws IOException {
+        requests++;
+        return brokers.ask(broker, request, type);
+    }
+
     /**
      * Passes on the groups of a coordinator that can be Streams applications.
      *
      * @return the number of all its groups that Topoxy may see
      */
     int listGroups(Node broker, BiConsumer<String, ListedGroup.Listing> listed) throws IOException {
-        var response = brokers.ask(
-                broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponseData.class);
+        var response =
+                ask(broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponseData.class);
         if (response.errorCode() != Errors.NONE.code()) {
             throw new IOException(Errors.forCode(response.errorCode()).message());
         }
@@ -116,16 +131,14 @@ final class ClusterQueries {
     List<DescribeGroupsResponseData.DescribedGroup> describeClassic(Node coordinator, List<String> groups)
             throws IOException {
         var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(groups));
-        return brokers.ask(coordinator, request, DescribeGroupsResponseData.class)
-                .groups();
+        return ask(coordinator, request, DescribeGroupsResponseData.class).groups();
     }
 
     List<StreamsGroupDescribeResponseData.DescribedGroup> describeStreams(Node coordinator, List<String> groups)
             throws IOException {
         var request =
                 new StreamsGroupDescribeRequest.Builder(new StreamsGroupDescribeRequestData().setGroupIds(groups));
-        return brokers.ask(coordinator, request, StreamsGroupDescribeResponseData.class)
-                .groups();
+        return ask(coordinator, request, StreamsGroupDescribeResponseData.class).groups();
     }
 
     /**
@@ -137,8 +150,7 @@ final class ClusterQueries {
         var request = new DescribeClusterRequest.Builder(
                 new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true));
         try {
-            int rights =
-                    brokers.ask(any, request, DescribeClusterResponseData.class).clusterAuthorizedOperations();
+            int rights = ask(any, request, DescribeClusterResponseData.class).clusterAuthorizedOperations();
             return Utils.from32BitField(rights).contains(AclOperation.DESCRIBE.code());
         } catch (UnsupportedVersionException e) {
             return false;
@@ -150,7 +162,7 @@ final class ClusterQueries {
         var topics = new ResourcePatternFilter(ResourceType.TOPIC, null, PatternType.ANY);
         var request = new DescribeAclsRequest.Builder(new AclBindingFilter(topics, AccessControlEntryFilter.ANY));
         try {
-            return brokers.ask(any, request, DescribeAclsResponseData.class).resources().stream()
+            return ask(any, request, DescribeAclsResponseData.class).resources().stream()
                     .map(DescribeAclsResponseData.DescribeAclsResource::resourceName)
                     .collect(Collectors.toSet());
         } catch (UnsupportedVersionException e) {
@@ -170,7 +182,7 @@ final class ClusterQueries {
 
     private Map<String, Integer> partitions(MetadataRequest.Builder request) throws IOException {
         Map<String, Integer> partitions = new HashMap<>();
-        brokers.ask(any, request, MetadataResponseData.class).topics().stream()
+        ask(any, request, MetadataResponseData.class).topics().stream()
                 .filter(topic -> topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
                 .forEach(
                         topic -> partitions.put(topic.name(), topic.partitions().size()));

@@ -8,6 +8,10 @@ import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
+import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
+import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
@@ -55,6 +59,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
     private final Supplier<Brokers> connector;
     private final Gap whenUnreachable;
     private final GroupScan scan;
+    private final QueryBudget budget;
     private final TaskQueue queue;
 
     private volatile Set<Gap> gaps = Set.of(Gap.STARTING);
@@ -78,6 +83,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         int maxResponseBytes = (int) Math.min(Integer.MAX_VALUE, share.capacity() / RESPONSE_DIVISOR);
         this.cluster = cluster;
         this.fleet = fleet;
+        this.budget = queries.budget();
         this.connector = () -> connector.open(maxResponseBytes);
         this.whenUnreachable = connector.hasCredentials() ? Gap.UNREACHABLE : Gap.NO_CREDENTIALS;
         HeapShare part = share.part(HeapPart.DISCOVERY);
@@ -103,10 +109,13 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         return Duration.ofMillis(failures == 0 ? ROUND_MS : AFTER_FAILURE.delayMs(failures - 1));
     }
 
-    /** Asks the brokers once. Only one thread calls this. */
+    /** Asks the brokers once, if the budget allows it. Only one thread calls this. */
     void round() {
         // A sidecar would otherwise not know which applications use other proxies.
         fleet.demandAll();
+        if (!budget.allows(QueryBudget.Priority.OTHER)) {
+            return;
+        }
         try {
             if (brokers == null) {
                 brokers = connector.get();
@@ -116,6 +125,7 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
             ClusterQueries queries = ClusterQueries.start(brokers, addresses);
             nodes = queries.nodes();
             report(scan.run(queries), "");
+            budget.spend(queries.queries());
             failures = 0;
         } catch (IOException | RuntimeException e) {
             // The next client reads the credentials and resolves the addresses again.

@@ -53,6 +53,7 @@ public final class AdminConnection implements AutoCloseable {
     private final String cluster;
     private final Map<String, Object> settings = new HashMap<>(SETTINGS);
     private final LongSupplier nanoTime;
+    private final QueryBudget budget;
     private volatile Optional<KafkaAccess> access = Optional.empty();
     private volatile boolean loginRequired;
     private volatile @Nullable Failure failure;
@@ -74,6 +75,7 @@ public final class AdminConnection implements AutoCloseable {
     public AdminConnection(String cluster, Duration timeout, LongSupplier nanoTime) {
         this.cluster = cluster;
         this.nanoTime = nanoTime;
+        budget = new QueryBudget(nanoTime);
         settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
         settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int)
                 timeout.plus(RETRIES).toMillis());
@@ -87,6 +89,10 @@ public final class AdminConnection implements AutoCloseable {
     /** Learns from a relayed client whether the brokers ask for a SASL login, so that an attempt without one is pointless. */
     void sawClient(SecurityProtocol protocol) {
         loginRequired = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
+    }
+
+    public QueryBudget budget() {
+        return budget;
     }
 
     boolean isOpen() {
@@ -140,6 +146,7 @@ public final class AdminConnection implements AutoCloseable {
             return;
         }
         try {
+            budget.spend(1);
             checked.admin.describeCluster().nodes().get();
             answered = checked.access;
             failure = null;

@@ -65,6 +65,11 @@ public final class AdminQueries implements BrokerQueries {
     }
 
     @Override
+    public QueryBudget budget() {
+        return connection.budget();
+    }
+
+    @Override
     public boolean isConnected() {
         return connection.isOpen();
     }
@@ -248,6 +253,7 @@ public final class AdminQueries implements BrokerQueries {
         if (admin.isEmpty()) {
             return Answers.none();
         }
+        budget().spend(1);
         Function<K, KafkaFuture<V>> futures = send.apply(admin.get());
         Map<K, V> values = new HashMap<>();
         Map<K, Throwable> errors = new HashMap<>();

@@ -30,8 +30,8 @@ final class ArrivalSearch {
     /** The result may be late by this part of its age. */
     private static final int PRECISION = 200;
 
-    /** Searches in the same partition take turns, and must not hold up the other queries for long. */
-    private static final int MAX_BATCHES = 500;
+    /** Searches must not hold up the other queries for long. */
+    private static final int MAX_BATCHES = 200;
 
     private final Place place;
     private final Instant now;
@@ -53,14 +53,20 @@ final class ArrivalSearch {
         before = now;
     }
 
-    /** Returns the timestamps at those of the places about which the brokers answer. Blocks. */
-    static Map<Place, Instant> find(BrokerQueries brokers, Collection<Place> places, Instant now) {
+    /**
+     * Returns the timestamps at those of the places about which the brokers answer within the budget. Searches in the same
+     * partition take turns. Blocks.
+     */
+    static Map<Place, Instant> find(
+            BrokerQueries brokers, Collection<Place> places, QueryBudget.Priority priority, Instant now) {
         List<ArrivalSearch> open = new ArrayList<>(places.stream()
                 .distinct()
                 .map(place -> new ArrivalSearch(place, now))
                 .toList());
         Map<Place, Instant> found = new HashMap<>();
-        for (int batch = 0; batch < MAX_BATCHES && !open.isEmpty(); batch++) {
+        for (int batch = 0;
+                batch < MAX_BATCHES && !open.isEmpty() && brokers.budget().allows(priority);
+                batch++) {
             Map<TopicPartition, Instant> times = new HashMap<>();
             Map<TopicPartition, ArrivalSearch> asking = new HashMap<>();
             open.forEach(search -> asking.putIfAbsent(search.place.partition, search));

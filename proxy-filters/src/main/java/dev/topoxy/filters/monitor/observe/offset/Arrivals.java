@@ -55,7 +55,7 @@ public final class Arrivals {
     void ask(BrokerQueries brokers, Instant now) {
         Map<String, List<Place>> asked = new HashMap<>();
         questions.keys().forEach(group -> asked.put(group, remove(questions, group)));
-        search(brokers, asked, now).forEach(this::add);
+        search(brokers, asked, QueryBudget.Priority.PROXIED, now).forEach(this::add);
     }
 
     void add(String group, List<Arrival> found) {
@@ -71,9 +71,10 @@ public final class Arrivals {
     }
 
     /** Returns the arrivals by group. Blocks. */
-    static Map<String, List<Arrival>> search(BrokerQueries brokers, Map<String, List<Place>> asked, Instant now) {
+    static Map<String, List<Arrival>> search(
+            BrokerQueries brokers, Map<String, List<Place>> asked, QueryBudget.Priority priority, Instant now) {
         Map<Place, Instant> times = ArrivalSearch.find(
-                brokers, asked.values().stream().flatMap(List::stream).toList(), now);
+                brokers, asked.values().stream().flatMap(List::stream).toList(), priority, now);
         Map<String, List<Arrival>> found = new HashMap<>();
         asked.forEach((group, places) -> found.put(
                 group,

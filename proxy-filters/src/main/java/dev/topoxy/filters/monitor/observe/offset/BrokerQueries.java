@@ -86,6 +86,11 @@ public interface BrokerQueries {
         return TopicQueries.NONE;
     }
 
+    /** Returns the budget to which these queries are charged. By default they are free. */
+    default QueryBudget budget() {
+        return QueryBudget.unlimited();
+    }
+
     /** Learns from a relayed client how the brokers expect to be reached. Does not block. */
     default void sawClient(SecurityProtocol protocol) {}
 

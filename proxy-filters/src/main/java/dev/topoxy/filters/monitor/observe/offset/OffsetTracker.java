@@ -42,7 +42,8 @@ public final class OffsetTracker {
     private final BoundedMap<String, Long> deletions;
     private final BoundedMap<String, Long> toolDeletions;
 
-    private final StoppedGroups stopped = new StoppedGroups(this);
+    private final StoppedGroups stopped;
+    private final HeapShare share;
     private final Arrivals arrivals;
     private final int maxPartitions;
     private final Supplier<Optional<String>> whyNoQueries;
@@ -63,6 +64,8 @@ public final class OffsetTracker {
         this.deletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.toolDeletions = new BoundedMap<>(share, DELETION_KNOWN, nanoTime);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
+        this.share = share;
+        this.stopped = new StoppedGroups(this, maxPartitions);
         this.arrivals = new Arrivals(share, nanoTime);
         this.whyNoQueries = whyNoQueries;
         this.nanoTime = nanoTime;
@@ -209,12 +212,22 @@ public final class OffsetTracker {
         for (String groupId : groups.keys()) {
             boolean any = hasMembers.test(groupId);
             changeIfKnown(groupId, group -> group.tick(any, now));
+            if (isCrowded() && isOnlyListed(groupId)) {
+                // The mark stays, so that the problem of the group pages nobody while it ends.
+                changeIfKnown(groupId, group -> group.removeIf(partition -> true));
+            }
             if (any) {
                 groups.use(groupId);
-            } else if (read(groupId, group -> group.isUnused(now)).orElse(false)) {
+            } else if (read(groupId, group -> group.isUnused(now) && !group.isOnlyListed())
+                    .orElse(false)) {
                 groups.remove(groupId);
             }
         }
+    }
+
+    /** Returns whether groups that are {@linkplain #isOnlyListed only listed} must leave the heap to the others. */
+    boolean isCrowded() {
+        return share.used() > share.capacity() / 2;
     }
 
     /** Returns a group for callers that lock it themselves, and that call {@link #measure} afterwards. */

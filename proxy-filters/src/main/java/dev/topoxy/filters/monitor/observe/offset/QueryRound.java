@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * One round of questions about what the traffic has not shown. It sends each broker a few batches at most. With more to
- * ask than fits into a round, groups take turns.
+ * ask than fits into a round, groups take turns. Those that have not used a proxy come last.
  */
 final class QueryRound {
     private static final int MAX_GROUPS = 500;
@@ -45,19 +45,25 @@ final class QueryRound {
 
     /** Chooses the groups of this round, and returns whether there is anything to ask. Does not block. */
     boolean choose(Map<String, OffsetQuestions> open) {
-        record Turn(String group, long askedAt, OffsetQuestions questions) {}
+        record Turn(String group, boolean isOnlyListed, long askedAt, OffsetQuestions questions) {}
         long now = tracker.millis();
         List<Turn> turns = new ArrayList<>();
         open.forEach((id, questions) -> {
             Turn turn = tracker.read(
                             id,
-                            group -> new Turn(id, group.queries().askedAt(), questions.allowedBy(group.queries(), now)))
-                    .orElse(new Turn(id, Uptime.NEVER, questions));
-            if (turn.questions.size() > 0) {
+                            group -> new Turn(
+                                    id,
+                                    group.isOnlyListed(),
+                                    group.queries().askedAt(),
+                                    questions.allowedBy(group.queries(), now)))
+                    .orElse(new Turn(id, false, Uptime.NEVER, questions));
+            boolean isDropped = turn.isOnlyListed
+                    && tracker.read(id, TrackedOffsets::isEmpty).orElse(true);
+            if (turn.questions.size() > 0 && !isDropped) {
                 turns.add(turn);
             }
         });
-        turns.sort(Comparator.comparingLong(Turn::askedAt));
+        turns.sort(Comparator.comparing(Turn::isOnlyListed).thenComparingLong(Turn::askedAt));
         long partitions = 0;
         for (int i = 0; i < Math.min(MAX_GROUPS, turns.size()) && partitions < MAX_PARTITIONS; i++) {
             Turn turn = turns.get(i);

@@ -5,14 +5,18 @@ import dev.topoxy.filters.monitor.observe.offset.ArrivalSearch.Place;
 import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries.Bound;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -30,6 +34,9 @@ public final class StoppedGroups {
     /** Ten minutes of rounds. An outage of the brokers does not count. */
     private static final int MAX_ATTEMPTS = 120;
 
+    /** The groups from the brokers' list that one round looks at. */
+    private static final int LISTED_PER_ROUND = 100;
+
     /** How this proxy knows of a group. */
     public enum Source {
         /** Its checkpoint has committed offsets. If the brokers have none, they have deleted the group. */
@@ -40,7 +47,7 @@ public final class StoppedGroups {
         CHECKPOINT_OF_SHARE_GROUP,
         /** It has used a proxy, and may never have committed. */
         SEEN,
-        /** The brokers list it. It may never have used a proxy, so it only counts if records have waited since before the start. */
+        /** The brokers list it. It may never have used a proxy, so {@link ListedGroups} decides. */
         BROKERS;
 
         boolean isCheckpoint() {
@@ -58,11 +65,13 @@ public final class StoppedGroups {
     private record Listing(Instant start, Predicate<String> isKnown) {}
 
     private final OffsetTracker tracker;
+    private final ListedGroups listed;
     private final Map<String, Candidate> pending = new ConcurrentHashMap<>();
     private volatile @Nullable Listing listing;
     private int attempts;
 
-    StoppedGroups(OffsetTracker tracker) {
+    StoppedGroups(OffsetTracker tracker, int maxPartitions) {
+        this.listed = new ListedGroups(maxPartitions);
         this.tracker = tracker;
     }
 
@@ -102,9 +111,9 @@ public final class StoppedGroups {
             }
         });
         commits.keySet().retainAll(stopped.keySet());
-        Map<String, List<Arrival>> waiting = askForWaitingRecords(brokers, commits);
-        stopped.forEach((id, candidate) ->
-                follow(id, candidate, commits.getOrDefault(id, Map.of()), waiting.getOrDefault(id, List.of())));
+        choose(brokers, stopped, commits)
+                .forEach((id, waiting) -> follow(
+                        id, Objects.requireNonNull(stopped.get(id)), commits.getOrDefault(id, Map.of()), waiting));
         if (brokers.whyUnavailable().isEmpty() && ++attempts >= MAX_ATTEMPTS) {
             pending.clear();
             listing = null;
@@ -124,10 +133,15 @@ public final class StoppedGroups {
         }
     }
 
-    /** Returns the offsets of the pending groups that have any. */
+    /** Returns the offsets of those pending groups that have any, and whose turn it is. */
     private Map<String, Map<TopicPartition, OffsetAndMetadata>> askForCommits(BrokerQueries brokers) {
         Map<String, Set<TopicPartition>> everything = new HashMap<>();
-        pending.keySet().forEach(id -> everything.put(id, Set.of()));
+        int room = brokers.budget().allows(QueryBudget.Priority.OTHER) ? LISTED_PER_ROUND : 0;
+        for (Map.Entry<String, Candidate> each : pending.entrySet()) {
+            if (each.getValue().source != Source.BROKERS || room-- > 0) {
+                everything.put(each.getKey(), Set.of());
+            }
+        }
         var answers = new GroupPositions(tracker, brokers).ask(everything, this::isShareGroup);
         answers.errors().forEach((id, error) -> {
             if (!(error instanceof RetriableException)) {
@@ -157,28 +171,43 @@ public final class StoppedGroups {
         }
     }
 
-    /** Returns for each group when the first waiting record of each partition arrived. */
-    private Map<String, List<Arrival>> askForWaitingRecords(
-            BrokerQueries brokers, Map<String, Map<TopicPartition, OffsetAndMetadata>> commits) {
+    /** Returns the groups to follow, with the times at which their first waiting records arrived. */
+    private Map<String, List<Arrival>> choose(
+            BrokerQueries brokers,
+            Map<String, Candidate> stopped,
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> commits) {
         Set<TopicPartition> partitions = new HashSet<>();
         commits.values().forEach(offsets -> partitions.addAll(offsets.keySet()));
         Map<TopicPartition, Long> ends = brokers.offsets(partitions, Bound.END).values();
-        Map<String, List<Place>> places = new HashMap<>();
-        commits.forEach((id, offsets) -> places.put(
-                id,
-                offsets.entrySet().stream()
-                        .map(each -> new Place(each.getKey(), each.getValue().offset()))
-                        .filter(place -> ends.getOrDefault(place.partition(), -1L) - place.offset()
-                                > PartitionFacts.LIKELY_MARKERS)
-                        .toList()));
-        return Arrivals.search(brokers, places, tracker.now().wall());
+        Map<String, List<Place>> own = new HashMap<>();
+        List<ListedGroups.Group> others = new ArrayList<>();
+        stopped.forEach((id, candidate) -> {
+            Map<TopicPartition, OffsetAndMetadata> offsets = commits.getOrDefault(id, Map.of());
+            if (candidate.source == Source.BROKERS) {
+                others.add(new ListedGroups.Group(id, offsets.size(), waiting(offsets, ends)));
+            } else {
+                own.put(id, waiting(offsets, ends));
+            }
+        });
+        Uptime now = tracker.now();
+        Map<String, List<Arrival>> chosen = Arrivals.search(brokers, own, QueryBudget.Priority.PROXIED, now.wall());
+        chosen.putAll(listed.choose(brokers, others, now.toInstant(0), now.wall()));
+        return chosen;
+    }
+
+    /** Returns where records wait, the longest backlog first. */
+    private static List<Place> waiting(Map<TopicPartition, OffsetAndMetadata> offsets, Map<TopicPartition, Long> ends) {
+        ToLongFunction<Place> lag = place -> ends.getOrDefault(place.partition(), -1L) - place.offset();
+        return offsets.entrySet().stream()
+                .map(each -> new Place(each.getKey(), each.getValue().offset()))
+                .filter(place -> lag.applyAsLong(place) > PartitionFacts.LIKELY_MARKERS)
+                .sorted(Comparator.comparingLong(lag).reversed())
+                .toList();
     }
 
     private void follow(
             String id, Candidate candidate, Map<TopicPartition, OffsetAndMetadata> offsets, List<Arrival> waiting) {
-        boolean counts = candidate.source != Source.BROKERS
-                || waiting.stream().anyMatch(first -> first.time().isBefore(candidate.lastSeen));
-        if (!counts || tracker.get(id) != null) {
+        if (tracker.get(id) != null || (candidate.source == Source.BROKERS && tracker.isCrowded())) {
             return;
         }
         tracker.arrivals().add(id, waiting);

@@ -22,7 +22,8 @@ class ArrivalSearchTest {
     private Optional<Instant> search(long offset) {
         Place place = new Place(PARTITION, offset);
         return Optional.ofNullable(
-                ArrivalSearch.find(brokers, List.of(place), brokers.now()).get(place));
+                ArrivalSearch.find(brokers, List.of(place), QueryBudget.Priority.PROXIED, brokers.now())
+                        .get(place));
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,12 @@ final class Simulation implements BrokerQueries {
 
     /** The groups in the description store, and when they were last seen. */
     final Map<String, Instant> stored = new HashMap<>();
+
+    /** The offsets of stopped groups that have never used a proxy. */
+    final Map<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> foreign = new HashMap<>();
+
+    /** The partitions that were searched by time, with repeats. */
+    int searches;
 
     /** What the next proxy discovers, and exports. */
     DiscoveredGroups discovered = DiscoveredGroups.NONE;
@@ -242,14 +249,16 @@ final class Simulation implements BrokerQueries {
         if (denied) {
             return new Answers<>(Map.of(), Map.of(GROUP, new GroupAuthorizationException("denied")));
         }
-        Set<TopicPartition> asked = partitions.values().stream()
+        Set<TopicPartition> asked = Optional.ofNullable(partitions.get(GROUP))
                 .filter(each -> !each.isEmpty())
-                .findFirst()
                 .orElse(committed.keySet());
         Map<TopicPartition, Optional<OffsetAndMetadata>> offsets = new HashMap<>();
         asked.forEach(each ->
                 offsets.put(each, Optional.ofNullable(committed.get(each)).map(OffsetAndMetadata::new)));
-        return new Answers<>(Map.of(GROUP, offsets), Map.of());
+        var all = new HashMap<>(foreign);
+        all.put(GROUP, offsets);
+        all.keySet().retainAll(partitions.keySet());
+        return new Answers<>(all, Map.of());
     }
 
     @Override
@@ -265,6 +274,7 @@ final class Simulation implements BrokerQueries {
 
     @Override
     public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        searches += times.size();
         Map<TopicPartition, Optional<Stamp>> found = new HashMap<>();
         times.forEach((partition, time) -> found.put(partition, log(partition).firstFrom(time)));
         return answers(times.keySet()) ? new Answers<>(found, Map.of()) : Answers.none();
@@ -272,13 +282,18 @@ final class Simulation implements BrokerQueries {
 
     @Override
     public Optional<Set<String>> emptyGroups() {
-        Set<String> all = denied || committed.isEmpty() || !consumers.isEmpty() ? Set.of() : Set.of(GROUP);
+        Set<String> all = new HashSet<>(foreign.keySet());
+        if (!denied && !committed.isEmpty() && consumers.isEmpty()) {
+            all.add(GROUP);
+        }
         return Optional.of(all).filter(any -> whyUnavailable.isEmpty());
     }
 
     @Override
     public Map<String, Boolean> haveMembers(Set<String> groups) {
-        return answers(groups) ? Map.of(GROUP, !consumers.isEmpty()) : Map.of();
+        return answers(groups)
+                ? groups.stream().collect(Collectors.toMap(id -> id, id -> id.equals(GROUP) && !consumers.isEmpty()))
+                : Map.of();
     }
 
     @Override
