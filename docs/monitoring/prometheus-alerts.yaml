@@ -159,7 +159,7 @@ groups:
           unless on (cluster, group) topoxy:unproxied
       # Applications that are stopped or late.
       - record: topoxy:delayed
-        expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|deployment_refused"})
+        expr: max by (cluster, group) (topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|loss_ahead|deployment_refused"})
       # The leading problem of an application that has been delayed for 30 seconds. Unlike "for", the offset does not
       # start again when another problem takes the lead. A dead thread gets more time, because it may be replaced.
       - record: topoxy:found
@@ -168,7 +168,7 @@ groups:
           max by (cluster, group, kind) (topoxy:causes{role="leading"})
           and on (cluster, group) topoxy:delayed
           and on (cluster, group) (
-            topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|deployment_refused|thread_died"} offset 30s
+            topoxy_application_problem_active{severity="critical", kind!~"records_lost|changelog_lost|records_repeated|stream_time_ahead|loss_ahead|deployment_refused|thread_died"} offset 30s
             or topoxy:delayed offset 2m
             or topoxy:open{urgency="critical"})
       - record: topoxy:found
@@ -214,7 +214,7 @@ groups:
       - alert: TopoxyApplicationDelayed
         expr: >-
           max by (cluster, group, kind) (topoxy:open{urgency="critical"})
-          or topoxy:unnamed_problems{kind!~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|restoring|deployment_.*"}
+          or topoxy:unnamed_problems{kind!~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|loss_ahead|restoring|deployment_.*"}
           and topoxy:unnamed_problems offset 1m
         labels: {severity: critical}
         annotations:
@@ -234,6 +234,16 @@ groups:
           description: >-
             {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
             {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}{{ with reReplaceAll `[^\pL\pN_.-]` "?" $labels.group }}`topoxy explain {{ . }}`{{ else }}The web page of {{ $labels.instance }}{{ end }} shows the cause and the fix.{{ end }}
+          url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
+      - alert: TopoxyApplicationLossAhead
+        expr: max by (cluster, group, kind) (topoxy:causes{kind="loss_ahead"}) or topoxy:unnamed_problems{kind="loss_ahead"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ or (reReplaceAll `[^\pL\pN_.-]` "?" $labels.group) "An application" }} in cluster {{ $labels.cluster }} will soon lose unread records or its offsets'
+          description: >-
+            {{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ with (first .).Labels }}{{ .title }}.
+            {{ .text }}{{ with .command }} Run: `{{ . }}`{{ end }} {{ .url }}{{ end }}{{ else }}The web page names the deadline and the fix.{{ end }}
           url: '{{ with printf "topoxy:explanations{cluster=%q,group=%q,kind=%q}" $labels.cluster $labels.group $labels.kind | query }}{{ first . | label "url" }}{{ end }}'
       - alert: TopoxyApplicationLostRecords
         expr: max by (cluster, group, kind) (topoxy:causes{kind="records_lost"}) or topoxy:unnamed_problems{kind="records_lost"}

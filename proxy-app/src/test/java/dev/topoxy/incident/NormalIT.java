@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.filters.testkit.WebhookReceiver;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -32,6 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,12 @@ class NormalIT {
     private final String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
     private final String admin = "127.0.0.1:" + FreePorts.one();
     private final ProxyApi api = new ProxyApi(admin);
+    private final WebhookReceiver chat = new WebhookReceiver();
+
+    @AfterEach
+    void stopChat() {
+        chat.close();
+    }
 
     @Test
     void the_lines_of_an_alarm_end_it_without_a_restart(@TempDir Path directory) throws Exception {
@@ -62,7 +70,11 @@ class NormalIT {
             JsonNode alarm = awaitDetails(
                     details -> details.at("/problems/0/kind").asText().equals("stopped")
                             && details.path("risks").size() == 1);
-            assertThat(metrics()).contains("topoxy_application_problem_active{");
+            await().atMost(Scene.PATIENCE)
+                    .untilAsserted(() -> assertThat(chat.messages())
+                            .anyMatch(message ->
+                                    message.path("text").asText().contains(TOPIC + " can be deleted within")));
+            assertThat(metrics()).containsPattern("topoxy_application_problem_active\\{.*loss_ahead");
 
             Files.writeString(
                     file,
@@ -70,9 +82,10 @@ class NormalIT {
                             + alarm.at("/problems/0/ifIntended").asText().replace("normal:\n", ""),
                     APPEND);
 
-            JsonNode ignored = awaitDetails(details -> details.has("ignoredProblems"));
+            JsonNode ignored = awaitDetails(details ->
+                    details.has("ignoredProblems") && details.path("problems").isEmpty());
             assertThat(ignored.path("status").asText()).isEqualTo("unknown");
-            assertThat(ignored.path("problems")).isEmpty();
+
             assertThat(ignored.path("risks")).isEmpty();
             assertThat(ignored.at("/ignoredRisks/0/kind").asText()).isEqualTo("unread_records_expire");
             assertThat(ignored.at("/ignoredProblems/0/since")).isEqualTo(alarm.at("/problems/0/since"));
@@ -105,11 +118,13 @@ class NormalIT {
     }
 
     private Path configure(Path directory) throws IOException {
-        return Files.writeString(directory.resolve("topoxy.yaml"), """
+        return Files.writeString(
+                directory.resolve("topoxy.yaml"), """
             admin: {listen: "%s"}
+                webhook: {url: "%s"}
             clusters:
               - {bootstrap.servers: "%s", listen: "%s"}
-            """.formatted(admin, brokers.bootstrap(), listen));
+            """.formatted(admin, chat.url(), brokers.bootstrap(), listen));
     }
 
     private static KafkaConsumer<String, String> consumer(String servers, String group) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -45,5 +46,11 @@ class LogbackConfiguratorTest {
                 .contains("Unknown TOPOXY_LOG_FORMAT 'xml'. Using text. Set it to text or json.");
         assertThat(LogbackConfigurator.invalidFormat(Optional.of("json"))).isEmpty();
         assertThat(LogbackConfigurator.invalidFormat(Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void a_query_about_a_deleted_topic_logs_no_error() {
+        assertThat(LoggerFactory.getLogger(PartitionLeaderStrategy.class).isErrorEnabled())
+                .isFalse();
     }
 }

@@ -6,6 +6,7 @@ import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.PluginOperation;
+import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
 import dev.topoxy.filters.monitor.report.alert.Webhooks;
 import dev.topoxy.filters.support.TaskRunner;
@@ -49,6 +50,7 @@ class MetricsReferenceTest {
         TelemetryMetrics telemetry = new TelemetryMetrics("main");
         telemetry.pushDropped(DropReason.MALFORMED);
         metrics.add(telemetry);
+        metrics.add(new QueryMetrics("main", new QueryBudget(System::nanoTime)));
         metrics.add(new WebhookMetrics(
                 "main", new Webhooks("main", Optional::empty, HeapShare.unlimited(), TaskRunner.SYSTEM)));
         metrics.add(MetricsReferenceTest::otherMetrics);

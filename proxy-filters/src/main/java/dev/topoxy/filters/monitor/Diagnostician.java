@@ -77,6 +77,9 @@ final class Diagnostician {
     }
 
     RiskReport risks(Application application) {
+        if (offsets.isOnlyListed(application.name())) {
+            return RiskReport.ONLY_LISTED;
+        }
         return risks.map(checks -> health.attempt(application.name(), () -> checks.report(application))
                         .orElse(RiskReport.FAILED))
                 .orElse(RiskReport.NONE);
@@ -151,6 +154,9 @@ final class Diagnostician {
         found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
+        } else if (risks.isPresent()) {
+            risks.get().note(application);
+            found.addAll(risks.get().lossesAhead(application, found));
         }
         if (offsets.isDeleted(name)) {
             problems.deleted(name);
@@ -162,7 +168,7 @@ final class Diagnostician {
         application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
         fleet.groups().restoring(name, restoring);
-        risks.ifPresent(checks -> checks.note(application));
+
         return problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries();
     }
 

@@ -132,7 +132,7 @@ public final class Monitor implements Feature, AutoCloseable {
             snapshots.offsets().doNotListGroups();
         }
         Optional<RiskChecks> risks = setup.hasReaders()
-                ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), queries, clients::of, share, runner))
+                ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), fleet, queries, clients::of, share, runner))
                 : Optional.empty();
         snapshots.offsets().ledgers().keepIn(checkpoints);
         diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);

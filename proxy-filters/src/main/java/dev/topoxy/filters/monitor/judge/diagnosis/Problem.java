@@ -106,6 +106,8 @@ public record Problem(
         /** Records that had been committed are processed again, and nobody asked for that. */
         RECORDS_REPEATED(Role.INDEPENDENT, Severity.CRITICAL),
         STREAM_TIME_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
+        /** The brokers will soon delete unread records or committed offsets. */
+        LOSS_AHEAD(Role.INDEPENDENT, Severity.CRITICAL),
         DEPLOYMENT_REFUSED(Role.INDEPENDENT, Severity.CRITICAL),
         /** A new version has left state behind. */
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),

@@ -53,6 +53,10 @@ final class BrokerFacts implements RiskFacts {
             Cause.UNANSWERED,
             "A sidecar does not list the topics of the whole cluster. Use a viewer, or `topoxy audit`.");
 
+    private static final Fact.Why TIERED = Fact.Why.of(
+            Cause.UNCERTAIN,
+            "These topics are limited in size, and the brokers do not show how much of them is in remote storage.");
+
     private final BrokerQueries queries;
     private final TopicQueries topics;
     private final boolean listsCluster;
@@ -67,6 +71,8 @@ final class BrokerFacts implements RiskFacts {
     private final FactCache<Map<String, Long>> sizes;
     private final FactCache<List<OldRecords>> oldRecords;
     private final FactCache<Double> bytesPerOffset;
+    private final ClusterWideQuery<Set<String>> allNames;
+    private final ClusterWideQuery<Map<TopicPartition, Long>> allSizes;
 
     /** A cluster does not become one for development while a broker restarts. */
     private volatile int mostBrokers;
@@ -81,6 +87,8 @@ final class BrokerFacts implements RiskFacts {
         this.topics = queries.topics();
         this.listsCluster = listsCluster;
         this.clock = clock;
+        allNames = new ClusterWideQuery<>(topics::topicNames, Set::size, clock);
+        allSizes = new ClusterWideQuery<>(() -> topics.sizes(brokerIds()), Map::size, clock);
         brokers = new FactCache<>("the list of brokers", "DESCRIBE on the cluster", queries, share, clock);
         offsetsRetention =
                 new FactCache<>("the settings of brokers", "DESCRIBE_CONFIGS on the cluster", queries, share, clock);
@@ -98,7 +106,7 @@ final class BrokerFacts implements RiskFacts {
     void update(List<RiskQuestions> questions) {
         brokers.update(cluster(questions, Subject.BROKERS), any -> SOMETIMES, any -> topics.brokers());
         mostBrokers = Math.max(mostBrokers, brokerIds().size());
-        requestedTopics.update(names(questions, Subject.REQUESTED_TOPICS), any -> OFTEN, topics::requestedTopics);
+        updateRequestedTopics(questions);
         updateTopics(questions);
         updateAges(questions);
         if (brokerIds().isEmpty()) {
@@ -110,7 +118,42 @@ final class BrokerFacts implements RiskFacts {
                 any -> topics.offsetsRetention(Collections.min(brokerIds())));
         if (listsCluster) {
             updateSizes(questions);
+            allNames.release();
+            allSizes.release();
         }
+    }
+
+    /** Asks for the topics of groups with the streams protocol, on which the other questions depend. Blocks. */
+    void updateRequestedTopics(List<RiskQuestions> questions) {
+        requestedTopics.update(names(questions, Subject.REQUESTED_TOPICS), any -> OFTEN, topics::requestedTopics);
+    }
+
+    /** Returns the known answers to the questions of a sidecar, or empty while it cannot renew them. */
+    Optional<SidecarFacts.Answered> answersTo(RiskQuestions questions) {
+        if (queries.whyUnavailable().isPresent() || brokerIds().isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> cluster = Set.of(CLUSTER);
+        Set<String> application = Set.of(questions.application());
+        Set<String> withSettings = new HashSet<>(questions.withSettings());
+        withSettings.addAll(questions.written());
+        return Optional.of(new SidecarFacts.Answered(
+                brokers.known(cluster),
+                offsetsRetention.known(questions.subjects().contains(Subject.OFFSETS_RETENTION) ? cluster : Set.of()),
+                settings.known(withSettings),
+                replicas.known(questions.written()),
+                requestedTopics.known(application),
+                oldRecords.known(questions.unread().isEmpty() ? Set.of() : application)));
+    }
+
+    /** Takes the answers that another sidecar has got, so that they are not due here. */
+    void learn(SidecarFacts.Answered answers) {
+        brokers.learn(answers.brokers());
+        offsetsRetention.learn(answers.offsetsRetention());
+        settings.learn(answers.settings());
+        replicas.learn(answers.replicas());
+        requestedTopics.learn(answers.requestedTopics());
+        oldRecords.learn(answers.oldRecords());
     }
 
     private static List<String> names(List<RiskQuestions> questions, Subject subject) {
@@ -170,7 +213,7 @@ final class BrokerFacts implements RiskFacts {
         topicsWithPrefix.update(
                 running,
                 any -> RARELY,
-                due -> forEach(running, topics.topicNames(), all -> {
+                due -> forEach(running, allNames.ask(), all -> {
                     NavigableSet<String> sorted = new TreeSet<>(all);
                     return name -> Set.copyOf(withPrefix(sorted, name));
                 }));
@@ -178,7 +221,7 @@ final class BrokerFacts implements RiskFacts {
         sizes.update(
                 stateful,
                 any -> RARELY,
-                due -> forEach(stateful, topics.sizes(brokerIds()), all -> {
+                due -> forEach(stateful, allSizes.ask(), all -> {
                     NavigableMap<String, Long> byTopic = new TreeMap<>();
                     all.forEach((partition, bytes) -> byTopic.merge(partition.topic(), bytes, Long::sum));
                     return name -> withPrefix(byTopic.navigableKeySet(), name).stream()
@@ -186,14 +229,15 @@ final class BrokerFacts implements RiskFacts {
                 }));
         Map<String, List<UnreadRecords>> limited = questions.stream()
                 .flatMap(each -> each.unread().stream())
-                .filter(each -> cleanup(each.topic())
-                        .filter(policy -> policy.retentionBytes().isPresent())
+                .filter(each -> settings(each.topic())
+                        .value()
+                        .filter(known -> !known.isTiered() && each.mayOutgrow(known))
                         .isPresent())
                 .collect(Collectors.groupingBy(UnreadRecords::topic));
         bytesPerOffset.update(
                 limited.keySet(),
                 any -> RARELY,
-                due -> forEach(limited.keySet(), topics.sizes(brokerIds()), all -> bytesPerOffset(limited, all)));
+                due -> forEach(limited.keySet(), allSizes.ask(), all -> bytesPerOffset(limited, all)));
     }
 
     private Function<String, Double> bytesPerOffset(
@@ -287,6 +331,9 @@ final class BrokerFacts implements RiskFacts {
 
     @Override
     public Fact<Double> bytesPerOffset(String topic) {
+        if (settings(topic).value().filter(LogSettings::isTiered).isPresent()) {
+            return new Fact.Unknown<>(TIERED);
+        }
         return listsCluster ? bytesPerOffset.get(topic) : new Fact.Unknown<>(SIDECAR);
     }
 }

@@ -21,6 +21,9 @@ final class CleanupRules {
     /** All other stores with generated names, none of which retains duplicates. */
     private static final Pattern GENERATED_STORE = Pattern.compile("STATE-STORE-\\d{10}-changelog$");
 
+    /** Only a long backlog reaches this size in a repartition topic, and {@link ExpiryRules} finds that. */
+    private static final long AMPLE_BYTES = 10_000_000_000L;
+
     /** What Kafka Streams adds to the retention of a window store by default. */
     private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
 
@@ -150,7 +153,7 @@ final class CleanupRules {
                             "Whenever the application is behind, the broker may keep only the last of the unread records with the same"
                                     + " key. The others are never processed, and no error shows it.")
                     .fixedBy("cleanup.policy=delete," + UNLIMITED, List.of(topic)));
-        } else if (actual.deletes()) {
+        } else if (actual.retention().isPresent() || actual.retentionBytes().orElse(Long.MAX_VALUE) < AMPLE_BYTES) {
             inspection.found(Risk.of(
                             Kind.REPARTITION_EXPIRES,
                             "Repartition topic " + topic + " has a limited retention",

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -56,7 +57,7 @@ final class ExpiryRules {
                         Kind.UNREAD_RECORDS_EXPIRE)
                 .orElse(List.of())
                 .stream()
-                .collect(Collectors.groupingBy(RiskFacts.OldRecords::partition));
+                .collect(Collectors.groupingBy(RiskFacts.OldRecords::name));
         Stream<Expiring> expiring = unread.stream()
                 .flatMap(waiting -> old.getOrDefault(waiting.partition().name(), List.of()).stream()
                         .filter(each -> each.retention().equals(retention) && waiting.hasRecordsBefore(each.before()))
@@ -69,6 +70,14 @@ final class ExpiryRules {
     }
 
     private static Optional<Risk> bySize(Inspection inspection, String topic, List<UnreadRecords> unread, long limit) {
+        if (inspection
+                .facts()
+                .settings(topic)
+                .value()
+                .filter(settings -> unread.stream().anyMatch(each -> each.mayOutgrow(settings)))
+                .isEmpty()) {
+            return Optional.empty();
+        }
         Instant now = inspection.application().time();
         return inspection
                 .need(inspection.facts().bytesPerOffset(topic), List.of(topic), Kind.UNREAD_RECORDS_EXPIRE)
@@ -152,16 +161,28 @@ final class ExpiryRules {
                 .max(Comparator.naturalOrder());
     }
 
+    /** Returns the latest time at which the partition that has rested longest can have been committed. */
+    private static Instant oldestCommit(Application application, Instant emptySince) {
+        return application.offsets().partitions().stream()
+                .flatMap(each -> each.commit().stream())
+                .map(commit -> commit.repeatedAt().orElse(commit.since()))
+                .reduce(emptySince, BinaryOperator.minBy(Comparator.naturalOrder()));
+    }
+
     private static Risk offsetsExpire(Inspection inspection, Duration retention, Optional<Instant> stopped) {
         Application application = inspection.application();
-        Instant deadline = stopped.or(() -> application.discovered().flatMap(DiscoveredGroup::emptySince))
-                .orElse(application.time())
-                .plus(retention);
+        Instant emptySince = stopped.or(() -> application.discovered().flatMap(DiscoveredGroup::emptySince))
+                .orElse(application.time());
+        // A classic group keeps all offsets for the whole retention after it has become empty.
+        boolean goesByCommits = inspection.hasStreamsProtocol();
+        Instant deadline = (goesByCommits ? oldestCommit(application, emptySince) : emptySince).plus(retention);
         return Risk.of(
                         Kind.OFFSETS_EXPIRE,
                         "The committed offsets expire " + RiskText.within(application.time(), deadline),
                         "The brokers keep the offsets of a group without members for " + RiskText.duration(retention)
-                                + " at most."
+                                + (goesByCommits
+                                        ? " after the last commit in each partition. That may be earlier than Topoxy has seen."
+                                        : " at most.")
                                 + (stopped.isEmpty()
                                         ? " Topoxy has not seen when this one stopped, so much of that time may be over."
                                         : "")

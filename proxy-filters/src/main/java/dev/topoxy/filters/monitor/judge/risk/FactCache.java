@@ -19,6 +19,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * The answers to one kind of question, and when to ask it again. One thread asks, while others read.
@@ -119,6 +120,18 @@ final class FactCache<V> {
         }
     }
 
+    /** Returns the answers that there are for some keys. */
+    Map<String, V> known(Set<String> keys) {
+        Map<String, V> known = new HashMap<>();
+        keys.forEach(key -> get(key).value().ifPresent(value -> known.put(key, value)));
+        return known;
+    }
+
+    /** Keeps answers as if they had just been asked for. */
+    void learn(Map<String, V> answers) {
+        answers.forEach((key, value) -> entries.tryPut(key, new Entry<>(new Fact.Known<>(value), clock.nanoTime())));
+    }
+
     private Duration lifetime(Fact<V> fact, Duration validFor) {
         if (fact instanceof Fact.Unknown<V> unknown) {
             return unknown.why().cause() == Cause.DENIED ? AFTER_DENIAL : AFTER_FAILURE;
@@ -139,8 +152,10 @@ final class FactCache<V> {
         if (error instanceof RetriableException && last instanceof Fact.Known<V>) {
             return last;
         }
-        String reason = "The brokers have not told Topoxy " + subject + " ("
-                + error.getClass().getSimpleName() + ").";
+        String reason = error instanceof UnsupportedVersionException
+                ? "These brokers do not show " + subject + "."
+                : "The brokers have not told Topoxy " + subject + " ("
+                        + error.getClass().getSimpleName() + ").";
         return new Fact.Unknown<>(Fact.Why.of(Cause.UNANSWERED, reason));
     }
 }

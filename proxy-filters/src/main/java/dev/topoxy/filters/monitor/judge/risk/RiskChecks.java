@@ -2,9 +2,12 @@ package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
@@ -12,7 +15,9 @@ import dev.topoxy.filters.support.TaskRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Keeps the facts about a cluster's topics and brokers up to date, and reports the risks of applications. */
@@ -24,6 +29,8 @@ public final class RiskChecks implements AutoCloseable {
     private final BrokerFacts facts;
     private final Function<String, ClientSettings> clients;
     private final TaskQueue asker;
+    private final QueryBudget budget;
+    private final Optional<SidecarFacts> sidecars;
     private final List<RiskQuestions> questions = new ArrayList<>();
 
     /**
@@ -34,12 +41,17 @@ public final class RiskChecks implements AutoCloseable {
     public RiskChecks(
             String cluster,
             Mode mode,
+            Fleet fleet,
             BrokerQueries queries,
             Function<String, ClientSettings> clients,
             HeapShare groups,
             TaskRunner runner) {
         this.clients = clients;
         facts = new BrokerFacts(queries, mode != Mode.SIDECAR, groups.part(HeapPart.RISKS), runner.clock());
+        budget = queries.budget();
+        sidecars = mode == Mode.SIDECAR
+                ? Optional.of(new SidecarFacts(fleet, facts, groups.part(HeapPart.RISKS), runner.clock()))
+                : Optional.empty();
         asker = runner.newQueue("risks-" + cluster);
     }
 
@@ -47,12 +59,10 @@ public final class RiskChecks implements AutoCloseable {
     public static Map<String, RiskReport> checkOnce(
             BrokerQueries queries, List<Application> applications, ModelClock clock) {
         BrokerFacts facts = new BrokerFacts(queries, true, HeapShare.unlimited(), clock);
-        // The topics of a group with the streams protocol are among the first answers.
-        for (int round = 0; round < 2; round++) {
-            facts.update(applications.stream()
-                    .map(each -> RiskQuestions.of(each, facts))
-                    .toList());
-        }
+        Supplier<List<RiskQuestions>> questions = () ->
+                applications.stream().map(each -> RiskQuestions.of(each, facts)).toList();
+        facts.updateRequestedTopics(questions.get());
+        facts.update(questions.get());
         return applications.stream()
                 .collect(Collectors.toMap(
                         Application::name, each -> settled(RiskRules.apply(each, ClientSettings.NONE, facts))));
@@ -77,6 +87,7 @@ public final class RiskChecks implements AutoCloseable {
     public void note(Application application) {
         RiskQuestions its = RiskQuestions.of(application, facts);
         if (!its.subjects().isEmpty()) {
+            sidecars.ifPresent(others -> others.exchange(its));
             questions.add(its);
         }
     }
@@ -85,9 +96,20 @@ public final class RiskChecks implements AutoCloseable {
     public void askBrokers() {
         List<RiskQuestions> all = List.copyOf(questions);
         questions.clear();
-        if (asker.isIdle() && !all.isEmpty()) {
+        boolean mayAsk = budget.allows(QueryBudget.Priority.PROXIED)
+                && sidecars.filter(SidecarFacts::awaitsOthers).isEmpty();
+        if (mayAsk && asker.isIdle() && !all.isEmpty()) {
             asker.execute(() -> facts.update(all));
         }
+    }
+
+    /**
+     * Returns the risks whose deadline is near, as problems.
+     *
+     * @param found the other problems of the application
+     */
+    public List<Problem> lossesAhead(Application application, List<Problem> found) {
+        return LossesAhead.of(new Inspection(application, ClientSettings.NONE, facts), found);
     }
 
     /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */

@@ -37,9 +37,13 @@ interface RiskFacts {
     Fact<Double> bytesPerOffset(String topic);
 
     /**
-     * The records of a partition before an offset.
+     * The records of a partition before an offset. Sidecars share these records, so their names must stay.
      *
      * @param expiry when all of them will be older than the retention that the topic had when this was asked
      */
-    record OldRecords(TopicPartition partition, long before, Duration retention, Instant expiry) {}
+    record OldRecords(String topic, int partition, long before, Duration retention, Instant expiry) {
+        TopicPartition name() {
+            return new TopicPartition(topic, partition);
+        }
+    }
 }

@@ -26,6 +26,16 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
                     "Topoxy's check of this application has failed. Look for an exception in Topoxy's log.",
                     Optional.empty())));
 
+    /** For a group that only the brokers name. It may belong to anybody, and is not worth the queries. */
+    public static final RiskReport ONLY_LISTED = new RiskReport(
+            List.of(),
+            List.of(new NotChecked(
+                    Cause.NOT_PROXIED,
+                    List.of(Kind.values()),
+                    List.of(),
+                    "Topoxy has not seen this group use a proxy. `topoxy audit` checks all Streams applications.",
+                    Optional.empty())));
+
     public RiskReport {
         risks = risks.stream().sorted(Risk.WORST_FIRST).toList();
         notChecked = notChecked.stream()

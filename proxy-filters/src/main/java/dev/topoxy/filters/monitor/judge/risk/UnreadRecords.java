@@ -2,7 +2,7 @@ package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
-import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.observe.offset.LogSettings;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,10 +34,15 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
                 .toList();
     }
 
-    /** At the first look, nothing is overdue yet, however old it is. */
+    /** At the first look, nothing is overdue yet, however old it is. An audit gets no second one. */
     private static boolean keepsUp(Application application, PartitionOffsets partition) {
-        return partition.state() == PartitionState.CURRENT
-                && application.hasLiveMembers()
+        boolean isRead = application.hasLiveMembers()
+                || application.offsets().withoutMembers().isPresent();
+        return isRead
+                && partition
+                        .minimumBacklog()
+                        .filter(backlog -> backlog.overdue() == 0)
+                        .isPresent()
                 && (application.discovered().isEmpty()
                         || partition
                                 .commit()
@@ -47,6 +52,12 @@ record UnreadRecords(PartitionOffsets partition, long from, long end) {
 
     String topic() {
         return partition.topic();
+    }
+
+    /** Returns whether these records would be at risk of a limit on the size, if each were as large as it may be. */
+    boolean mayOutgrow(LogSettings settings) {
+        double mostBytes = (double) (end - from) * settings.maxBatchBytes().orElse(Integer.MAX_VALUE);
+        return settings.cleanup().retentionBytes().stream().anyMatch(limit -> mostBytes > limit * USED_UP);
     }
 
     /** Returns whether a record is among these before an offset. A single offset may be the marker of a transaction. */

@@ -156,8 +156,13 @@ final class PartitionAssessment {
                 .readElsewhere(progress.isReadElsewhere())
                 .commit(facts.commit()
                         .filter(any -> facts.committed() >= 0)
-                        .map(commit ->
-                                new Commit(commit.offset(), commit.since(), progress.lastMove() == Move.ADVANCED)))
+                        .map(commit -> new Commit(
+                                commit.offset(),
+                                commit.since(),
+                                progress.lastMove() == Move.ADVANCED,
+                                facts.committer()
+                                        .map(PartitionFacts.Request::at)
+                                        .filter(commit.since()::isBefore))))
                 .log(facts.log())
                 .backlog(backlog)
                 .minimumBacklog(figures.minimumBacklog())

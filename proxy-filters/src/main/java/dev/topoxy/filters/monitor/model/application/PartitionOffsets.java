@@ -66,8 +66,9 @@ public record PartitionOffsets(
      *
      * @param since time when it last changed, or when the proxy first saw it
      * @param advanced whether the proxy saw the group reach this offset from a lower one
+     * @param repeatedAt when the group last committed the same offset again
      */
-    public record Commit(long offset, Instant since, boolean advanced) {}
+    public record Commit(long offset, Instant since, boolean advanced, Optional<Instant> repeatedAt) {}
 
     /**
      * The records that wait.

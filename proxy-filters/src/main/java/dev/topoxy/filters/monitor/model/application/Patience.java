@@ -77,6 +77,9 @@ public enum Patience {
     IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
 
     // Risks.
+    LOSS_AHEAD(
+            Duration.ofHours(6),
+            "Unread records or committed offsets that can be deleted within this time are a problem."),
     FAILOVER(Duration.ofMinutes(1), "A failover that would restore state for longer is a risk."),
 
     // Problems.

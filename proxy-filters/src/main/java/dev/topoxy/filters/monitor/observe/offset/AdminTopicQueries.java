@@ -68,7 +68,10 @@ final class AdminTopicQueries implements TopicQueries {
                 Optional.ofNullable(values.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
                         .map(Integer::valueOf),
                 Optional.ofNullable(values.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))
-                        .map(Boolean::valueOf));
+                        .map(Boolean::valueOf),
+                Boolean.parseBoolean(values.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
+                Optional.ofNullable(values.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
+                        .map(Integer::valueOf));
     }
 
     /** Fails the answer if a managed service hides the setting. */

@@ -156,7 +156,18 @@ public final class Announcer {
         return alarms.stream()
                 .map(problem -> problem.kind().severity())
                 .min(Comparator.naturalOrder())
-                .map(worst -> new Incident(name, worst, alarms.get(0)));
+                .map(worst -> new Incident(name, worst, mostUrgent(alarms)));
+    }
+
+    /** A receiver that knows of a stop must still hear that it is about to lose data. */
+    private static Problem mostUrgent(List<Problem> alarms) {
+        Problem leading = alarms.get(0);
+        return leading.kind().leavesHarm()
+                ? leading
+                : alarms.stream()
+                        .filter(problem -> problem.kind() == Kind.LOSS_AHEAD)
+                        .findFirst()
+                        .orElse(leading);
     }
 
     private Optional<Event> eventOf(Incident incident, List<Problem> problems, Optional<Told> told) {
@@ -215,7 +226,9 @@ public final class Announcer {
             case STARTED -> incident.kind().isSymptom() ? Patience.SYMPTOM_MESSAGE : Patience.FIRST_MESSAGE;
             case CHANGED -> {
                 Incident known = change.told.orElseThrow().incident;
-                boolean isUrgent = isWorse(incident, known) || known.kind().isEffectOf(incident.kind());
+                boolean isUrgent = isWorse(incident, known)
+                        || incident.kind() == Kind.LOSS_AHEAD
+                        || known.kind().isEffectOf(incident.kind());
                 yield isUrgent ? Patience.FIRST_MESSAGE : Patience.NEXT_MESSAGE;
             }
             case ENDED ->

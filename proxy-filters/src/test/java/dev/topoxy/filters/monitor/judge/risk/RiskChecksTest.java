@@ -8,22 +8,27 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.judge.risk.StubbedTopics.Batch;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.Norm;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
+import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.filters.monitor.observe.offset.RequestedTopics;
+import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.testkit.Clocks;
+import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.Offsets;
 import dev.topoxy.filters.topology.PartialTopology;
@@ -35,12 +40,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,12 +61,13 @@ class RiskChecksTest {
 
     private final StubbedTopics brokers = new StubbedTopics();
     private final ManualClock time = new ManualClock();
-    private final ModelClock clock = Clocks.of(time, () -> NOW);
+    private final ModelClock clock = Clocks.of(() -> TimeUnit.MILLISECONDS.toNanos(time.getAsLong()), () -> NOW);
     private ClientSettings clients = ClientSettings.NONE;
     private RiskChecks checks = checks(Mode.GATEWAY, HeapShare.unlimited());
 
     private RiskChecks checks(Mode mode, HeapShare share) {
-        return new RiskChecks("main", mode, brokers, any -> clients, share, Clocks.inline(clock));
+        Fleet alone = Fleets.of(new GroupRegistry(share, clock::nanoTime, clock));
+        return new RiskChecks("main", mode, alone, brokers, any -> clients, share, Clocks.inline(clock));
     }
 
     private static Membership members(Protocol protocol, List<String> standbys) {
@@ -241,6 +249,102 @@ class RiskChecksTest {
                 .isEqualTo(when == null ? List.of() : List.of("Unread records of in-shop can be deleted " + when));
     }
 
+    private List<Problem> lossesAhead(Application.Builder builder) {
+        diagnose(builder.build(), 2);
+        return checks.lossesAhead(builder.build(), List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT10M, PT4M, 1", "P7D, P2D, 0", "P7D, PT7H, 0", "P7D, PT5H50M, 1", "P90D, PT5H50M, 1"})
+    void only_a_near_deadline_is_a_problem(Duration retention, Duration left, int problems) {
+        brokers.configs.put("in-shop", config("retention.ms=" + retention.toMillis()));
+        Application.Builder shop = behind("shop", retention.minus(left), 1);
+
+        assertThat(kinds(shop)).containsExactly(Kind.UNREAD_RECORDS_EXPIRE);
+        assertThat(lossesAhead(shop)).hasSize(problems);
+        assertThat(lossesAhead(
+                        shop.norm(new Norm(Optional.empty(), Optional.empty(), Set.of("unread_records_expire")))))
+                .isEmpty();
+    }
+
+    @Test
+    void a_replay_from_the_oldest_record_pages_nobody() {
+        Application.Builder shop = behind("shop", Duration.ofDays(8), 1)
+                .offsets(Offsets.group(Offsets.partition("in", 0, 100, 864_000, NOW.minusSeconds(31), NOW)));
+
+        assertThat(kinds(shop)).containsExactly(Kind.UNREAD_RECORDS_EXPIRE);
+        assertThat(lossesAhead(shop)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLASSIC, 7 days, 0", "STREAMS, 2 h, 1"})
+    void the_offsets_of_a_streams_group_expire_by_their_own_commits(Protocol protocol, String left, int problems) {
+        Application.Builder shop = classic("shop")
+                .membership(members(protocol, List.of()).withoutMembers())
+                .offsets(Offsets.group(
+                        Offsets.partition("in", 0, 1, 1, NOW.minusSeconds(90), NOW),
+                        Offsets.partition("in", 1, 1, 1, NOW.minus(Duration.ofHours(166)), NOW)));
+
+        assertThat(report(shop).risks())
+                .extracting(Risk::title)
+                .containsExactly("The committed offsets expire within " + left);
+        assertThat(lossesAhead(shop)).hasSize(problems);
+    }
+
+    @Test
+    void a_reader_that_is_a_minute_behind_causes_no_search_in_old_segments() {
+        report(behind("shop", Duration.ofMinutes(1), 1));
+
+        assertThat(brokers.searchedTimes).containsExactly(NOW.minus(Duration.ofMinutes(10)));
+    }
+
+    @Test
+    void the_size_of_a_tiered_topic_is_not_taken_from_its_local_part() {
+        brokers.configs.put("in-shop", config("retention.bytes=1000000000 remote.storage.enable=true"));
+
+        assertThat(report(behind("shop", Duration.ofMinutes(1), 1)).notChecked())
+                .singleElement()
+                .matches(NotChecked::leavesDoubt)
+                .extracting(NotChecked::topics)
+                .isEqualTo(List.of("in-shop"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"268435456000, false", "1000000, true"})
+    void the_default_size_limit_of_a_managed_service_is_no_risk_for_a_short_backlog(long limit, boolean atRisk) {
+        String topic = "shop-keyed-repartition";
+        brokers.configs.put(topic, config("retention.ms=-1 retention.bytes=" + limit));
+        brokers.requested.put("shop", new RequestedTopics(Map.of(), Set.of(topic)));
+        brokers.errors.put("sizes", new UnsupportedVersionException(""));
+
+        RiskReport report = report(Application.builder("shop", NOW)
+                .membership(members(Protocol.STREAMS, List.of()))
+                .offsets(Offsets.group(Offsets.partition(topic, 0, 0, 1_000, NOW.minusSeconds(60), NOW))));
+
+        assertThat(report.losesData()).isEqualTo(atRisk);
+        assertThat(report.notChecked().isEmpty()).isNotEqualTo(atRisk);
+    }
+
+    @Test
+    void new_applications_wait_for_the_next_description_of_a_large_cluster() {
+        IntStream.range(0, 20_000).forEach(i -> brokers.bytes.put(new TopicPartition("other", i), 1L));
+        IntStream.range(0, 20).forEach(i -> report(classic("app" + i, "app" + i + "-counts-changelog")));
+        assertThat(brokers.asked).containsOnlyOnce(new Batch("sizes", 1));
+        assertThat(report(classic("shop", COUNTS)).isPending()).isTrue();
+
+        time.advance(Duration.ofMinutes(10).toMillis());
+        assertThat(report(classic("shop", COUNTS)).isPending()).isFalse();
+    }
+
+    @Test
+    void a_slow_broker_is_asked_for_its_sizes_less_and_less_often() {
+        brokers.errors.put("sizes", new TimeoutException());
+
+        diagnose(classic("shop", COUNTS).build(), 720);
+
+        assertThat(brokers.asked).filteredOn(new Batch("sizes", 1)::equals).hasSizeBetween(6, 10);
+    }
+
     @Test
     void unread_records_of_a_compacted_topic_do_not_expire() {
         brokers.configs.put("in-shop", config("cleanup.policy=compact"));
@@ -349,7 +453,7 @@ class RiskChecksTest {
     @Test
     void the_number_of_batches_does_not_grow_with_the_applications() {
         List<Application> all = IntStream.range(0, 500)
-                .mapToObj(i -> behind("app" + i, Duration.ofHours(1), 40)
+                .mapToObj(i -> behind("app" + i, Duration.ofMinutes(1), 40)
                         .topology(classic("", "app" + i + "-counts-changelog")
                                 .build()
                                 .topology())

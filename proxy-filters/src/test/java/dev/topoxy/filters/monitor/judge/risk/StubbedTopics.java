@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
     final Map<String, Throwable> errors = new HashMap<>();
 
     final List<Batch> asked = new ArrayList<>();
+    final Set<Instant> searchedTimes = new HashSet<>();
     Optional<String> whyUnavailable = Optional.empty();
     int brokers = 3;
     int replicas = 3;
@@ -71,7 +73,9 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
                     CleanupPolicy.of(all),
                     own.containsKey("retention.ms"),
                     Optional.ofNullable(all.get("min.insync.replicas")).map(Integer::valueOf),
-                    Optional.of(false));
+                    Optional.of(false),
+                    all.containsKey("remote.storage.enable"),
+                    Optional.of(1_048_588));
         });
     }
 
@@ -113,6 +117,7 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
 
     @Override
     public Answers<TopicPartition, Optional<Stamp>> firstRecords(Map<TopicPartition, Instant> times) {
+        searchedTimes.addAll(times.values());
         return answer("ages", times.keySet(), partition -> {
             Instant time = times.getOrDefault(partition, Instant.MIN);
             return Optional.of(new Stamp(Math.max(0, time.getEpochSecond() - firstRecord.getEpochSecond()), time));

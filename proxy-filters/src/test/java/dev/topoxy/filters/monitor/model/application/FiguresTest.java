@@ -24,7 +24,7 @@ class FiguresTest {
 
     private static Optional<Long> end(long committed, Instant committedAt) {
         return partition("orders")
-                .commit(Optional.of(new PartitionOffsets.Commit(committed, committedAt, true)))
+                .commit(Optional.of(new PartitionOffsets.Commit(committed, committedAt, true, Optional.empty())))
                 .log(Optional.of(
                         new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.empty(), 100, NOW, Optional.empty())))
                 .build()

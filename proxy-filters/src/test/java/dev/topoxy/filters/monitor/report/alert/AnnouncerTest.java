@@ -45,6 +45,17 @@ class AnnouncerTest {
     }
 
     @Test
+    void a_near_loss_is_sent_although_the_stop_still_leads() {
+        fail("orders", Kind.STOPPED);
+        after(600);
+
+        fail("orders", Kind.STOPPED, Kind.LOSS_AHEAD);
+
+        assertThat(after(7)).containsExactly("CHANGED orders LOSS_AHEAD CRITICAL");
+        assertThat(after(600)).isEmpty();
+    }
+
+    @Test
     void the_first_message_waits_for_a_cause_that_follows_its_effect() {
         fail("orders", Kind.INSTANCE_FAILED);
         assertThat(after(15)).isEmpty();
