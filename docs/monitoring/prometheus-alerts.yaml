@@ -61,11 +61,11 @@ groups:
           summary: "Topology descriptions of cluster {{ $labels.cluster }} are rejected: {{ $labels.reason }}"
           description: "`topoxy groups` at {{ $labels.instance }} names the groups and the reasons."
       - alert: TopoxyStoreNotLoaded
-        expr: topoxy_store_loaded == 0
+        expr: topoxy_store_loaded == 0 or topoxy_store_available == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The store of cluster {{ $labels.cluster }} has not been read completely. Clients are served, but descriptions are missing."
+          summary: "The store or plugin of cluster {{ $labels.cluster }} is unavailable. Clients are served, but descriptions are missing. See the proxy log."
       - alert: TopoxyStoreBehind
         expr: topoxy_store_lag_seconds > 60 and on (instance, cluster) topoxy_store_loaded == 1
         for: 2m

@@ -24,7 +24,7 @@ public final class AnnouncingPlugin extends TopologyDescriptionStore {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
     private URI hook;
 
-    /** Gets the settings of plugin.config. If this method throws an exception, Topoxy does not start and prints its message. */
+    /** Gets the settings of plugin.config. If this method throws a ConfigException, Topoxy does not start and prints its message. */
     @Override
     public void configure(Map<String, ?> configs) {
         Object url = configs.get("announce.url");

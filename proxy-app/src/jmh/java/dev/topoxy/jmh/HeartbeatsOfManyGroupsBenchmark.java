@@ -8,6 +8,7 @@ import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.ReloadableService;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
+import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.ManyGroups;
@@ -86,7 +87,7 @@ public class HeartbeatsOfManyGroupsBenchmark {
             }
         }
         var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()));
+        service.start(new ServiceSetup(KafkaAccess.plain("127.0.0.1:1"), settings(), Optional.empty()), StartPolicy.FAIL_FAST);
         if (store.equals("kafka")) {
             for (int i = 0; i < groups; i++) {
                 FilledTopic.read(service.history().orElseThrow(), documents.get(i), i);

@@ -4,6 +4,9 @@ import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
 import dev.topoxy.filters.monitor.report.alert.AlertSettings;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.alert.AlertSettings;
+import dev.topoxy.filters.description.plugin.StartPolicy;
+import dev.topoxy.filters.fleet.Mode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.Optional;
  */
 public record ProxyConfig(
         Mode mode,
+        StartPolicy startPolicy,
         List<ClusterConfig> clusters,
         RelaySettings relay,
         Duration gcPausePerMinute,

@@ -8,6 +8,10 @@ import dev.topoxy.core.server.TcpTimeouts;
 import dev.topoxy.filters.monitor.model.application.Norms;
 import dev.topoxy.filters.monitor.report.alert.AlertSettings;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.alert.AlertSettings;
+import dev.topoxy.filters.application.Norms;
+import dev.topoxy.filters.description.plugin.StartPolicy;
+import dev.topoxy.filters.fleet.Mode;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.List;
@@ -156,12 +160,20 @@ final class ProxySection {
                     + " variable `"
                     + MODE_VARIABLE + "` changes the default, and so does `--profile sidecar`.");
 
+    private static final ConfigKey<Boolean> FAIL_FAST = ConfigKey.optional(
+            "startup.fail.fast",
+            Types.BOOLEAN,
+            "`false` for a sidecar, otherwise `true`",
+            "Whether the proxy stops if the brokers refuse the `kafka` store, or if a plugin does not start. With `false`, it"
+                    + " relays traffic and retries. See [Failures](stores.md#failures).");
+
     /** The whole file. */
     static final Section SECTION = new Section(
             "",
             "Settings of the proxy.",
             List.of(
                     MODE,
+                    FAIL_FAST,
                     MAX_REQUEST_BYTES,
                     CONNECT_TIMEOUT,
                     HANDSHAKE_TIMEOUT,
@@ -188,6 +200,7 @@ final class ProxySection {
     static ProxyConfig read(SectionReader root, Map<String, String> environment, ConfigErrors errors)
             throws InvalidConfigException {
         Mode mode = readMode(root, environment);
+        boolean failsFast = root.get(FAIL_FAST).orElse(mode != Mode.SIDECAR);
         List<Cluster> clusters = readClusters(root, mode);
         RelaySettings relay = new RelaySettings(
                 root.getOrDefault(CONNECT_TIMEOUT),
@@ -226,6 +239,7 @@ final class ProxySection {
         errors.throwIfAny(root.isMap() ? Optional.of(admin.access()) : Optional.empty());
         return new ProxyConfig(
                 mode,
+                failsFast ? StartPolicy.FAIL_FAST : StartPolicy.RETRY,
                 configs,
                 relay,
                 root.section(LIMITS).getOrDefault(GC_PAUSE),

@@ -86,6 +86,9 @@ final class SharedLogin {
     }
 
     private boolean isSameUser(ClientLogin login) {
+        if (login instanceof ClientLogin.Renewable renewable) {
+            return isSameUser(renewable.atStart());
+        }
         if (login instanceof ClientLogin.Written written) {
             Secret entry = written.written().getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, Secret.of(""));
             try {

@@ -146,9 +146,19 @@ final class UpstreamSection {
 
         var relay = new UpstreamSettings(servers, relayTls, relayLogin, upstream.getOrDefault(SEND_PROXY_PROTOCOL));
         KafkaAccess ofRelay = KafkaAccess.of(relay, plugins);
-        var access = new KafkaAccess(ofRelay.bootstrapServers(), ownTls, ownLogin.or(ofRelay::login), plugins);
+        var access = new KafkaAccess(
+                ofRelay.bootstrapServers(),
+                ownTls,
+                ownLogin.map(login -> renewing(login, plugins)).or(ofRelay::login),
+                plugins);
         checkSharing(relay, access, loginSection.isPresent());
         return new Upstream(relay, access);
+    }
+
+    /** A shared login stays the same as that of relayed connections, which only a reload changes. */
+    private ClientLogin renewing(ClientLogin login, KafkaAccess.Plugins plugins) {
+        Optional<Path> file = upstream.file(COMMAND_CONFIG);
+        return isShared || file.isEmpty() ? login : new LoginFile(file.get(), plugins).renewing(login);
     }
 
     private void checkSharing(UpstreamSettings relay, KafkaAccess access, boolean hasLoginSection) {

@@ -264,6 +264,11 @@ public enum Metric {
             "Size of the newest stored descriptions as they were pushed, without unreadable ones. Updated every 10 s,"
                     + " and absent until all are measured.",
             "cluster"),
+    STORE_AVAILABLE(
+            "topoxy_store_available",
+            Kind.GAUGE,
+            "0 while the store is loading or the brokers refuse it, or while a plugin has not started, otherwise 1.",
+            "cluster"),
     STORE_LOADED(
             "topoxy_store_loaded",
             Kind.GAUGE,

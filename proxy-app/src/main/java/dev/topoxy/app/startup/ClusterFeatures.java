@@ -193,6 +193,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                         relayMetrics,
                         next.topologyDescription().map(any -> topologyMetrics),
                         next.topologyDescription().map(any -> new DeploymentMetrics(name, coordinator.deployments())),
+                        next.topologyDescription().map(any -> new StoreStatus(name, store)),
                         next.telemetry().map(any -> telemetryMetrics),
                         applications().map(all -> new GroupCatalogMetrics(all.groups(), all.sizes())),
                         applications().map(all -> new DiagnosisMetrics(name, all)),
@@ -238,12 +239,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /** Replaces the condition of the store in the health checks. */
     void addTo(Health health) {
         removeFrom(health);
-        history()
-                .ifPresent(kept -> health.addOptional(
-                        storeCondition(),
-                        () -> kept.isLoaded()
-                                ? Optional.empty()
-                                : Optional.of("The store has not been read completely. Descriptions may be missing.")));
+        if (config.topologyDescription().isPresent()) {
+            health.addOptional(storeCondition(), new StoreStatus(name, store)::problem);
+        }
     }
 
     void removeFrom(Health health) {

@@ -29,6 +29,9 @@ import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.report.alert.AlertSettings;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.description.plugin.StartPolicy;
+import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.version.TopologySummaryCache;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -105,7 +108,7 @@ public final class RunningProxy implements AutoCloseable {
         // Start this before the relay, which must not accept clients if the proxy then fails to start.
         startAdmin();
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(started);
-        startStores(clusters);
+        startStores(clusters, started.startPolicy());
         // The API and metrics must be complete before clients can connect.
         addMetrics();
         switchTo(clusters, started.alerts());
@@ -200,13 +203,13 @@ public final class RunningProxy implements AutoCloseable {
     private void change(ProxyConfig next) throws IOException, PluginLoadException {
         Map<ClusterFeatures, ClusterConfig> clusters = featuresFor(next);
         if (server.isEmpty()) {
-            startStores(clusters);
+            startStores(clusters, next.startPolicy());
             switchTo(clusters, next.alerts());
             return;
         }
         try (ProxyServer.Update update =
                 server.get().prepare(relaySettings(clusters), next.relay().limits())) {
-            startStores(clusters);
+            startStores(clusters, next.startPolicy());
             switchTo(clusters, next.alerts());
             update.commit(next.drain().deadline());
         }
@@ -233,7 +236,8 @@ public final class RunningProxy implements AutoCloseable {
     }
 
     /** Starts the stores and plugins whose settings are new. If one fails, closes those of the new clusters again. */
-    private void startStores(Map<ClusterFeatures, ClusterConfig> clusters) throws PluginLoadException {
+    private void startStores(Map<ClusterFeatures, ClusterConfig> clusters, StartPolicy policy)
+            throws PluginLoadException {
         for (ClusterFeatures running : features) {
             running.store().release(Optional.ofNullable(clusters.get(running)).flatMap(ClusterConfig::serviceSetup));
         }
@@ -241,7 +245,7 @@ public final class RunningProxy implements AutoCloseable {
             for (Map.Entry<ClusterFeatures, ClusterConfig> cluster : clusters.entrySet()) {
                 Optional<ServiceSetup> setup = cluster.getValue().serviceSetup();
                 if (setup.isPresent()) {
-                    cluster.getKey().store().start(setup.get());
+                    cluster.getKey().store().start(setup.get(), policy);
                 }
             }
         } catch (PluginLoadException | RuntimeException e) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.description.plugin.StartPolicy;
+import dev.topoxy.filters.fleet.Mode;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -121,5 +123,18 @@ class ModeConfigTest {
                         .mapToLong(HeapShare::capacity)
                         .sum())
                 .isEqualTo(5_500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gateway, '', FAIL_FAST",
+        "sidecar, '', RETRY",
+        "gateway, startup.fail.fast: false, RETRY",
+        "sidecar, startup.fail.fast: true, FAIL_FAST"
+    })
+    void only_a_sidecar_starts_without_its_store_by_default(String mode, String setting, StartPolicy policy)
+            throws Exception {
+        assertThat(load(CLUSTER + setting, Map.of("TOPOXY_MODE", mode)).startPolicy())
+                .isEqualTo(policy);
     }
 }

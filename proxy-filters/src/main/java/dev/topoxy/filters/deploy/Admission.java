@@ -95,7 +95,27 @@ final class Admission {
                             }
                             return CompletableFuture.completedFuture(null);
                         })
-                        : CompletableFuture.completedFuture(null));
+                        : CompletableFuture.<Void>completedFuture(null))
+                .exceptionallyCompose(
+                        failure -> Errors.maybeUnwrapException(failure) instanceof ReviewUnavailableException
+                                ? withoutStore(candidate)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** A new version waits for its review. Any other instance may only have restarted, and must not depend on the store. */
+    private CompletableFuture<Void> withoutStore(Candidate candidate) {
+        boolean waits = candidate.isChanged();
+        if (waits) {
+            candidate.postponeReview(deployments.nanoTime());
+        } else {
+            candidate.leaveToBroker();
+        }
+        log.warn(
+                candidate.groupId() + waits,
+                "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}",
+                LogText.quoted(candidate.groupId()),
+                waits ? "Its topology has changed, so it waits." : "It joins if its topics are unchanged.");
+        return CompletableFuture.completedFuture(null);
     }
 
     /** If the coordinator answers, the review waits for a classic group to rebalance, which may take any time. */

@@ -85,7 +85,8 @@ final class ChangeReviewer {
      * Reviews a new version.
      *
      * @param description the description of the new version, if its client has sent one
-     * @return a future that completes on the event loop; empty if the caller should try again later
+     * @return a future that completes on the event loop; empty if the caller should try again later. It fails with
+     *     {@link ReviewUnavailableException} while the store or plugin does not work
      */
     CompletableFuture<Optional<Ruling>> review(
             TopologyChanges allowed,
@@ -93,6 +94,9 @@ final class ChangeReviewer {
             StreamsGroupHeartbeatRequestData.Topology joining,
             Optional<StreamsGroupTopologyDescription> description,
             Call call) {
+        if (!service.isLoaded()) {
+            return CompletableFuture.failedFuture(new ReviewUnavailableException());
+        }
         return GroupQueries.describe(call, groupId)
                 .thenCompose(group -> classicInstead(group, groupId, call)
                         .thenCompose(classic -> classic.isPresent()
@@ -224,21 +228,16 @@ final class ChangeReviewer {
     private CompletableFuture<Compared> review(
             VersionComparison comparison, Optional<StreamsGroupTopologyDescription> after, Call call) {
         Optional<TopologyVersion> running = comparison.running().version();
-        if (after.isEmpty() || running.isEmpty()) {
+        if (running.isEmpty()) {
             return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
         }
+        // Also without a new description, which may only be missing because its review has waited for the store.
         return service.getTopology(call.context(), running.get())
                 .exceptionally(failure -> {
-                    log.warn(
-                            comparison.groupId(),
-                            "Cannot load the topology description of group {}. Comparing only the topics of the new"
-                                    + " version.",
-                            LogText.quoted(running.get().groupId()),
-                            failure);
-                    return Optional.empty();
+                    throw new ReviewUnavailableException();
                 })
                 .thenCompose(before -> {
-                    if (before.isEmpty()) {
+                    if (before.isEmpty() || after.isEmpty()) {
                         return CompletableFuture.completedFuture(Compared.topicsOf(comparison));
                     }
                     if (!call.tryReserve(COPIES * HeapSize.of(List.of(before, after)))) {

@@ -120,9 +120,10 @@ final class SwitchReviewer {
         } catch (RuntimeException e) {
             log.warn(
                     groupId,
-                    "Cannot read the topology of group {}. Comparing the new version only with its assignments.",
+                    "Cannot read the topology of group {}. Its new version waits.",
                     LogText.quoted(groupId),
                     e);
+            throw new ReviewUnavailableException();
         }
         return new SwitchComparison.Running(assigned, Optional.empty());
     }

@@ -3,7 +3,6 @@ package dev.topoxy.filters.description;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
-import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.AcceptedMembers.Standing;
 import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.StreamsGroups;
@@ -76,7 +75,7 @@ final class PushRequests {
 
     /** Returns whether the member that has sent an accepted heartbeat must push. The caller must then ask it. */
     boolean mustAsk(TopologyVersion topology, Standing member, AuthorizableRequestContext client) {
-        if (!service.history().map(TopologyHistory::isLoaded).orElse(true)) {
+        if (!service.isLoaded()) {
             return false;
         }
         if (mustAskGroup(topology, member, client)) {

@@ -5,6 +5,8 @@ import dev.topoxy.core.broker.SaslSettings;
 import dev.topoxy.core.tls.Secret;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The SASL login of Topoxy's own Kafka clients. */
 public sealed interface ClientLogin {
@@ -24,6 +26,24 @@ public sealed interface ClientLogin {
         @Override
         public Map<String, Object> settings() throws IOException {
             return SaslSettings.of(mechanism, written);
+        }
+    }
+
+    /**
+     * A login from a file that may change, such as a mounted Secret.
+     *
+     * @param atStart the login that the file had when the configuration was loaded
+     * @param file reads the file again, and returns empty if it has no valid login now
+     */
+    record Renewable(ClientLogin atStart, Supplier<Optional<ClientLogin>> file) implements ClientLogin {
+        @Override
+        public String mechanism() {
+            return atStart.mechanism();
+        }
+
+        @Override
+        public Map<String, Object> settings() throws IOException {
+            return file.get().orElse(atStart).settings();
         }
     }
 

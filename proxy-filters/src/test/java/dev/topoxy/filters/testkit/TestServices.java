@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.plugin.PluginListener;
 import dev.topoxy.filters.description.plugin.PluginLoadException;
 import dev.topoxy.filters.description.plugin.ReloadableService;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
+import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ public final class TestServices {
 
     public static ReloadableService open(ServiceSetup setup) throws PluginLoadException {
         var service = new ReloadableService("main", PluginListener.NONE, HeapShare.unlimited(), HeapShare.unlimited());
-        service.start(setup);
+        service.start(setup, StartPolicy.FAIL_FAST);
         return service;
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
+import dev.topoxy.filters.description.store.DescriptionStoreException;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
@@ -305,7 +306,11 @@ public final class GroupCatalog {
 
     private void requireLoaded() {
         if (!isLoaded()) {
-            throw new NotAvailableException("The store is still being read. Try again in a moment.", true);
+            throw new NotAvailableException(
+                    history.flatMap(TopologyHistory::outage).isPresent()
+                            ? DescriptionStoreException.UNAVAILABLE
+                            : "The store is still being read. Try again in a moment.",
+                    true);
         }
     }
 

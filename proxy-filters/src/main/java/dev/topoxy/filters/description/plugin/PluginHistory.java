@@ -135,7 +135,12 @@ public final class PluginHistory implements TopologyHistory {
 
     @Override
     public boolean isLoaded() {
-        return true;
+        return service.isLoaded();
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return service.outage();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
+import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
 import java.io.Closeable;
@@ -17,9 +18,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Loads the plugin that is configured for a cluster, and other classes that users provide. */
 public final class PluginLoader {
+
+    private static final Logger log = LoggerFactory.getLogger(PluginLoader.class);
 
     private static final ClassLoader PRODUCT = PluginLoader.class.getClassLoader();
 
@@ -80,11 +85,11 @@ public final class PluginLoader {
         }
     }
 
-    /** Creates and configures the built-in store or plugin. The parameters are for {@link BuiltInStores#create}. */
-    LoadedPlugin load(KafkaAccess cluster, HeapShare storeShare) throws PluginLoadException {
+    /** Creates and configures the built-in store or plugin. See {@link BuiltInStores#create}. */
+    LoadedPlugin load(KafkaAccess cluster, HeapShare storeShare, StartPolicy policy) throws PluginLoadException {
         Optional<HistoryStore> store = BuiltInStores.create(name, cluster, storeShare);
         if (store.isPresent()) {
-            return configured(store.get(), PRODUCT, () -> {});
+            return configured(store.get(), PRODUCT, () -> {}, policy);
         }
         Optional<URLClassLoader> jars = jarLoader(name, settings.pluginsDirectory());
         ClassLoader loader = jars.isPresent() ? jars.get() : PRODUCT;
@@ -93,7 +98,7 @@ public final class PluginLoader {
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
         try {
-            return configured(create(constructor(loader)), loader, resources);
+            return configured(create(constructor(loader)), loader, resources, policy);
         } catch (PluginLoadException e) {
             throw closeAfter(e, resources);
         } finally {
@@ -142,11 +147,11 @@ public final class PluginLoader {
             if (cause instanceof LinkageError linkage) {
                 throw new PluginLoadException(linkage(linkage), linkage);
             }
-            throw new PluginLoadException(
+            throw new PluginLoadException.Retriable(
                     problem("failed in its constructor with " + PluginFailures.describe(cause)), cause);
         } catch (ExceptionInInitializerError e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new PluginLoadException(
+            throw new PluginLoadException.Retriable(
                     problem("failed to initialize its static fields with " + PluginFailures.describe(cause)), cause);
         } catch (LinkageError e) {
             throw new PluginLoadException(linkage(e), e);
@@ -161,18 +166,22 @@ public final class PluginLoader {
                         .isAssignableFrom(type);
     }
 
-    private LoadedPlugin configured(AutoCloseable plugin, ClassLoader loader, Closeable resources)
+    private LoadedPlugin configured(AutoCloseable plugin, ClassLoader loader, Closeable resources, StartPolicy policy)
             throws PluginLoadException {
         try {
             ((Configurable) plugin).configure(settings.pluginConfig());
             return new LoadedPlugin(name, plugin, loader, resources);
         } catch (ConfigException e) {
+            if (e instanceof StoreRefusedException && policy == StartPolicy.RETRY) {
+                log.warn("Relaying traffic without topology descriptions until the {} store is accepted.", name);
+                return new LoadedPlugin(name, plugin, loader, resources);
+            }
             throw closeAfter(new PluginLoadException("plugin.config of " + name + ": " + e.getMessage(), e), plugin);
         } catch (LinkageError e) {
             throw closeAfter(new PluginLoadException(linkage(e), e), plugin);
         } catch (Throwable e) {
             throw closeAfter(
-                    new PluginLoadException(
+                    new PluginLoadException.Retriable(
                             problem("threw an exception when it was configured with the settings "
                                     + settings.pluginConfig().keySet() + ": " + PluginFailures.describe(e)),
                             e),

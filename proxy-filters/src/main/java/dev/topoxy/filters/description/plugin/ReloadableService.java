@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.lineage.LineageExporter;
+import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.TopologyHistory;
@@ -9,6 +10,7 @@ import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.filters.topology.TopologyVersion;
 import dev.topoxy.plugin.StreamsGroupTopologyDescriptionPlugin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,14 +76,13 @@ public final class ReloadableService implements TopologyDescriptionService {
      *
      * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
      */
-    public void start(ServiceSetup next) throws PluginLoadException {
+    public synchronized void start(ServiceSetup next, StartPolicy policy) throws PluginLoadException {
         Running kept = open.stream()
                 .filter(running -> running.setup.hasSamePlugin(next))
                 .findFirst()
                 .orElse(null);
         if (kept == null) {
-            LoadedPlugin plugin = new PluginLoader(next.settings()).load(next.cluster(), storeShare);
-            use(new Running(next, plugin, newService(next, plugin)));
+            load(next, policy);
             return;
         }
         if (!kept.setup.settings().pluginConfig().equals(next.settings().pluginConfig())) {
@@ -95,9 +96,35 @@ public final class ReloadableService implements TopologyDescriptionService {
         }
     }
 
+    private void load(ServiceSetup setup, StartPolicy policy) throws PluginLoadException {
+        String name = setup.settings().plugin();
+        if (policy == StartPolicy.FAIL_FAST || BuiltInStores.names().contains(name)) {
+            use(setup, new PluginLoader(setup.settings()).load(setup.cluster(), storeShare, policy));
+            return;
+        }
+        PendingPlugin pending = PendingPlugin.start(setup, storeShare);
+        var standIn = new LoadedPlugin(name, pending, PendingPlugin.class.getClassLoader(), () -> {});
+        use(setup, standIn);
+        pending.whenStarted(plugin -> replace(standIn, plugin, setup.settings().pluginTimeout()));
+    }
+
+    /** Uses a plugin that has started in the background. Closes it if a change has removed its stand-in. */
+    private synchronized void replace(LoadedPlugin standIn, LoadedPlugin plugin, Duration closeTimeout) {
+        Predicate<Running> isStandIn = running -> running.plugin.equals(standIn);
+        open.stream()
+                .filter(isStandIn)
+                .findFirst()
+                .ifPresentOrElse(running -> use(running.setup, plugin), () -> plugin.close(closeTimeout));
+        closeIf(isStandIn);
+    }
+
     /** Completes a change. Closes the memory store if it has been replaced. */
     public void settle(Optional<ServiceSetup> next) {
         closeIf(running -> !running.canServe(next));
+    }
+
+    private void use(ServiceSetup setup, LoadedPlugin plugin) {
+        use(new Running(setup, plugin, newService(setup, plugin)));
     }
 
     private void use(Running running) {
@@ -105,7 +132,7 @@ public final class ReloadableService implements TopologyDescriptionService {
         current = running.service;
     }
 
-    private void closeIf(Predicate<Running> condition) {
+    private synchronized void closeIf(Predicate<Running> condition) {
         List<Running> closing = open.stream().filter(condition).toList();
         open.removeAll(closing);
         closing.forEach(running -> running.service.close());
@@ -126,6 +153,9 @@ public final class ReloadableService implements TopologyDescriptionService {
                                 new LineageExporter(clusterName, catalog, HttpWorker.RETRY_BACKOFF, storeShare)),
                 groupShare,
                 System::nanoTime);
+        if (loaded.instance() instanceof PendingPlugin) {
+            return new PendingService(parts);
+        }
         if (loaded.instance() instanceof HistoryStore store) {
             return new StoreService(store, parts);
         }
@@ -176,6 +206,16 @@ public final class ReloadableService implements TopologyDescriptionService {
     @Override
     public Uuid descriptionId(TopologyVersion topology) {
         return current().descriptionId(topology);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return current().isLoaded();
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return current().outage();
     }
 
     @Override

@@ -54,6 +54,16 @@ public interface TopologyDescriptionService extends AutoCloseable {
         return topology.id();
     }
 
+    /** Returns whether the plugin has started, or the store has been read. Until then, nobody knows what is stored. */
+    default boolean isLoaded() {
+        return history().map(TopologyHistory::isLoaded).orElse(true);
+    }
+
+    /** Returns why the store or plugin cannot be used, if that is known, as a sentence for the operator. */
+    default Optional<String> outage() {
+        return history().flatMap(TopologyHistory::outage);
+    }
+
     /** Returns the stored history of the groups, which only the built-in stores provide. */
     default Optional<TopologyHistory> history() {
         return Optional.empty();

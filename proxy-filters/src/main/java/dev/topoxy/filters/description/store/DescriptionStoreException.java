@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DescriptionStoreException extends RuntimeException {
 
+    /** For clients and readers, who may not learn the reason. */
+    public static final String UNAVAILABLE = "The description store or plugin is unavailable. See the proxy log.";
+
     private static final long serialVersionUID = 1L;
 
     public DescriptionStoreException(String message) {
@@ -16,5 +19,9 @@ public final class DescriptionStoreException extends RuntimeException {
 
     public DescriptionStoreException(String message, @Nullable Throwable cause) {
         super(message, cause);
+    }
+
+    public static DescriptionStoreException unavailable() {
+        return new DescriptionStoreException(UNAVAILABLE);
     }
 }

@@ -378,6 +378,9 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      */
     final <T extends @Nullable Object> CompletableFuture<T> inTurn(
             String groupId, Object argument, Supplier<CompletableFuture<T>> operation) {
+        if (!isLoaded() && outage().isPresent()) {
+            return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
+        }
         return backlog.run(
                 Math.max(MIN_WAITING_BYTES, HeapSize.of(List.of(groupId, argument))),
                 () -> turns.submit(groupId, () -> ready().thenCompose(any -> operation.get())));

@@ -29,6 +29,11 @@ public interface TopologyHistory {
      */
     boolean isLoaded();
 
+    /** Returns why the store cannot be used, if that is known, as a sentence for the operator. Does not block. */
+    default Optional<String> outage() {
+        return Optional.empty();
+    }
+
     /** Returns whether the proxy may call {@link #document} by itself, without a request of a user. */
     default boolean allowsBackgroundReads() {
         return true;

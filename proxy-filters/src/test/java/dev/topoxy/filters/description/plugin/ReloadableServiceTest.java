@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
@@ -9,13 +10,16 @@ import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.TopologyVersion;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.StreamsTopologyDescriptionUpdateFailedException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +43,7 @@ class ReloadableServiceTest {
         service.close();
     }
 
-    private static ServiceSetup setup(String plugin, Map<String, String> config, int timeoutSeconds) {
+    static ServiceSetup setup(String plugin, Map<String, String> config, int timeoutSeconds) {
         TopologyDescriptionSettings defaults = TopologyDescriptionSettings.memory();
         return new ServiceSetup(
                 KafkaAccess.plain(""),
@@ -63,7 +67,7 @@ class ReloadableServiceTest {
 
     private void begin(ServiceSetup next) throws PluginLoadException {
         service.release(Optional.of(next));
-        service.start(next);
+        service.start(next, StartPolicy.FAIL_FAST);
     }
 
     private void change(ServiceSetup next) throws PluginLoadException {
@@ -152,5 +156,50 @@ class ReloadableServiceTest {
         assertThat(ReloadableService.class.getMethods())
                 .filteredOn(Method::isDefault)
                 .isEmpty();
+    }
+
+    static ServiceSetup pluginOf(BackendPlugin.Backend backend) {
+        return setup(BackendPlugin.class.getName(), Map.of("backend", backend.name), 10);
+    }
+
+    @Test
+    void a_plugin_whose_backend_is_down_is_retried_unless_the_start_must_fail_fast() throws Exception {
+        var backend = new BackendPlugin.Backend();
+        backend.response = CompletableFuture.failedFuture(new IOException("secret is refused"));
+        assertThatThrownBy(() -> begin(pluginOf(backend))).hasMessageContaining("refused");
+
+        service.start(pluginOf(backend), StartPolicy.RETRY);
+        assertThat(service.outage().orElseThrow()).contains("has not started").doesNotContain("secret");
+        assertThatThrownBy(() -> push(DESCRIPTION))
+                .hasCauseInstanceOf(StreamsTopologyDescriptionUpdateFailedException.class);
+
+        backend.response = CompletableFuture.completedFuture(null);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> service.requiresTopologyPush(TestClient.ALICE, VERSION, true));
+        push(DESCRIPTION);
+        assertThat(stored()).contains(DESCRIPTION);
+        assertThat(service.outage()).isEmpty();
+    }
+
+    @Test
+    void a_plugin_that_hangs_does_not_prevent_the_start_and_is_closed_if_it_was_replaced_meanwhile() throws Exception {
+        var backend = new BackendPlugin.Backend();
+        backend.response = new CompletableFuture<>();
+        service.start(pluginOf(backend), StartPolicy.RETRY);
+        assertThat(service.isLoaded()).isFalse();
+
+        change(MEMORY);
+        backend.response.complete(null);
+
+        await().until(() -> backend.closed.get() == 1);
+        assertThat(service.history()).isPresent();
+    }
+
+    @Test
+    void invalid_settings_of_a_plugin_are_not_retried() {
+        assertThatThrownBy(() -> service.start(setup(BackendPlugin.class.getName(), Map.of(), 10), StartPolicy.RETRY))
+                .hasMessageContaining("backend is missing");
+        assertThatThrownBy(() -> service.start(setup("com.example.Missing", Map.of(), 10), StartPolicy.RETRY))
+                .hasMessageContaining("correct the name");
     }
 }

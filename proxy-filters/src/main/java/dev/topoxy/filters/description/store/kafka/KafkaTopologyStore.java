@@ -13,6 +13,7 @@ import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
 import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.description.store.StoreRefusedException;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
@@ -34,7 +35,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +114,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         try {
             opened.awaitUsable(settings.startTimeoutMs());
         } catch (TopicUnusableException e) {
-            throw new ConfigException(String.valueOf(e.getMessage()));
+            throw new StoreRefusedException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -152,6 +152,11 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     @Override
     protected CompletableFuture<Void> ready() {
         return topic().ready();
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return topic().refusal().map(reason -> "The kafka store is unavailable, because " + reason + ".");
     }
 
     @Override

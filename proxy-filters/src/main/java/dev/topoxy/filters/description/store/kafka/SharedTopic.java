@@ -69,6 +69,7 @@ public final class SharedTopic implements AutoCloseable {
 
     private volatile @Nullable Reader reader;
     private volatile boolean failed;
+    private volatile Optional<String> refusal = Optional.empty();
 
     /** Receives the records of the topic. */
     public interface Sink {
@@ -192,6 +193,11 @@ public final class SharedTopic implements AutoCloseable {
         return writer.write(record);
     }
 
+    /** Returns why the brokers have refused the topic or the login, and the fix, until they accept them. */
+    Optional<String> refusal() {
+        return refusal;
+    }
+
     boolean isInProxiedCluster() {
         return settings.isInProxiedCluster();
     }
@@ -218,6 +224,7 @@ public final class SharedTopic implements AutoCloseable {
         while (!isClosed()) {
             try (setup) {
                 Uuid id = setup.ensure(cluster);
+                refusal = Optional.empty();
                 usable.complete(null);
                 awaitClusterId();
                 if (truncated || (before.isPresent() && !before.get().equals(id))) {
@@ -228,6 +235,7 @@ public final class SharedTopic implements AutoCloseable {
                 before = Optional.of(id);
                 follow(id);
             } catch (TopicUnusableException e) {
+                refusal = Optional.ofNullable(e.getMessage());
                 usable.completeExceptionally(e);
                 warn(e);
                 pause(refusals.failed());

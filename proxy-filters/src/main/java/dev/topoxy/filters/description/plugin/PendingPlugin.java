@@ -1,0 +1,102 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.support.Backoff;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a plugin on a thread of its own, and retries until it has started or this object is closed. Thread-safe. */
+final class PendingPlugin implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(PendingPlugin.class);
+    private static final Backoff BACKOFF = Backoff.of(1_000, 60_000, 0.2);
+
+    /** How long the proxy waits to learn whether the plugin accepts its settings. */
+    private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
+
+    private final ServiceSetup setup;
+    private final HeapShare storeShare;
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+    private final CompletableFuture<LoadedPlugin> started = new CompletableFuture<>();
+    private final Thread thread = new Thread(this::run, "plugin-start");
+
+    private PendingPlugin(ServiceSetup setup, HeapShare storeShare) {
+        this.setup = setup;
+        this.storeShare = storeShare;
+    }
+
+    /**
+     * Begins to start a plugin, and waits a few seconds for the first attempt.
+     *
+     * @throws PluginLoadException if that attempt shows that the class or its settings are invalid
+     */
+    static PendingPlugin start(ServiceSetup setup, HeapShare storeShare) throws PluginLoadException {
+        var pending = new PendingPlugin(setup, storeShare);
+        pending.thread.setDaemon(true);
+        pending.thread.start();
+        try {
+            pending.firstAttempt.get(FIRST_ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof PluginLoadException invalid
+                    && !(invalid instanceof PluginLoadException.Retriable)) {
+                pending.close();
+                throw invalid;
+            }
+        } catch (TimeoutException e) {
+            log.warn(
+                    "Plugin {} is still starting. Relaying traffic without topology descriptions until it has started.",
+                    setup.settings().plugin());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return pending;
+    }
+
+    /** Passes the plugin to its new owner as soon as it has started, which may be at once. */
+    void whenStarted(Consumer<LoadedPlugin> owner) {
+        CompletableFuture<Void> unused = started.thenAccept(owner);
+    }
+
+    private void run() {
+        try {
+            for (int attempt = 0; !started.isDone() && !tryToStart(); attempt++) {
+                Thread.sleep(BACKOFF.delayMs(attempt));
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean tryToStart() {
+        try {
+            LoadedPlugin plugin =
+                    new PluginLoader(setup.settings()).load(setup.cluster(), storeShare, StartPolicy.RETRY);
+            if (started.complete(plugin)) {
+                log.info("Plugin {} has started", plugin.name());
+            } else {
+                plugin.close(setup.settings().pluginTimeout());
+            }
+            firstAttempt.complete(null);
+            return true;
+        } catch (PluginLoadException e) {
+            boolean isFirst = firstAttempt.completeExceptionally(e);
+            if (!started.isDone() && (!isFirst || e instanceof PluginLoadException.Retriable)) {
+                log.warn("Relaying traffic without topology descriptions, and retrying: {}", e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (started.cancel(false)) {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.topoxy.filters.description.plugin;
+
+import dev.topoxy.filters.description.store.DescriptionStoreException;
+import dev.topoxy.filters.topology.TopologyVersion;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/** Stands in for a {@link PendingPlugin}. It asks no member to push, and its calls fail as in any outage of a plugin. */
+final class PendingService extends AbstractDescriptionService {
+
+    PendingService(Parts parts) {
+        super(parts);
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return false;
+    }
+
+    /** The plugin's own message is only in the log, because it may contain secrets. */
+    @Override
+    public Optional<String> outage() {
+        return Optional.of("Plugin " + calls.pluginName() + " has not started. The log contains the reason.");
+    }
+
+    @Override
+    public void groupSeen(String groupId) {}
+
+    @Override
+    boolean isPushDue(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
+        return false;
+    }
+
+    @Override
+    CompletableFuture<Void> store(
+            AuthorizableRequestContext context,
+            TopologyVersion topology,
+            StreamsGroupTopologyDescription description,
+            boolean refresh) {
+        return PluginFailures.toClientError(DescriptionStoreException.unavailable());
+    }
+
+    @Override
+    CompletableFuture<@Nullable StreamsGroupTopologyDescription> load(
+            AuthorizableRequestContext context, TopologyVersion topology) {
+        return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
+    }
+
+    @Override
+    CompletableFuture<Void> remove(AuthorizableRequestContext context, String groupId) {
+        return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
+    }
+}
