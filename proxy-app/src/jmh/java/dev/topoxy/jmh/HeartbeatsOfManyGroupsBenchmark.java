@@ -115,7 +115,8 @@ public class HeartbeatsOfManyGroupsBenchmark {
                 defaults.pluginThreads(),
                 defaults.pluginQueue(),
                 defaults.refresh(),
-                defaults.describeTopics());
+                defaults.describeTopics(),
+                Optional.empty());
     }
 
     private static GroupDocument document(String group) {

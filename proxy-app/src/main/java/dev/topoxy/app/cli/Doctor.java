@@ -2,8 +2,6 @@ package dev.topoxy.app.cli;
 
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.description.store.kafka.TopicCheck;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
@@ -88,7 +86,7 @@ final class Doctor {
         List<String> mechanisms =
                 access.login().isEmpty() ? ConnectionCheck.mechanisms(server, access.tls()) : List.of();
         if (!mechanisms.isEmpty()) {
-            boolean storeHasLogin = kafkaStore()
+            boolean storeHasLogin = cluster.kafkaStore()
                     .filter(store -> KafkaTopologyStore.hasOwnConnection(store.pluginConfig(), access))
                     .isPresent();
             findings.add(Finding.no(
@@ -96,7 +94,7 @@ final class Doctor {
                             "the brokers require " + String.join(" or ", mechanisms)
                                     + ", and Topoxy has no login of its own",
                             "for its own queries and the kafka store, set --command-config to a file with credentials")
-                    .requiredIf(cluster.discover() || (kafkaStore().isPresent() && !storeHasLogin)));
+                    .requiredIf(cluster.discover() || (cluster.kafkaStore().isPresent() && !storeHasLogin)));
             if (storeHasLogin) {
                 examineStore();
             }
@@ -167,8 +165,7 @@ final class Doctor {
 
     /** Checks the {@code kafka} store, with its defaults if another store is configured. */
     private void examineStore() throws InterruptedException {
-        Map<String, String> config =
-                kafkaStore().map(TopologyDescriptionSettings::pluginConfig).orElse(Map.of());
+        Map<String, String> config = cluster.kafkaStore().orElse(Map.of());
         for (TopicCheck topic : TopicCheck.of(config, access, !isGateway)) {
             String subject = topic.isFleetTopic() ? "fleet topic" : "kafka store";
             int colon = topic.text().lastIndexOf(": ");
@@ -179,12 +176,7 @@ final class Doctor {
                                             subject,
                                             topic.text().substring(0, colon),
                                             topic.text().substring(colon + 2))
-                                    .requiredIf(kafkaStore().isPresent()));
+                                    .requiredIf(cluster.kafkaStore().isPresent()));
         }
-    }
-
-    private Optional<TopologyDescriptionSettings> kafkaStore() {
-        return cluster.topologyDescription()
-                .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA));
     }
 }

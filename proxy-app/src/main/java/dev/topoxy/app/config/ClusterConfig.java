@@ -10,6 +10,9 @@ import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.monitor.model.application.Norms;
 import dev.topoxy.filters.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.support.KafkaAccess;
+import dev.topoxy.filters.telemetry.TelemetrySettings;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -45,9 +48,12 @@ public record ClusterConfig(
 
     /** Returns whether descriptions are in the store that all proxies of a fleet share. */
     boolean hasSharedStore() {
-        return topologyDescription
-                .filter(settings -> settings.plugin().equals(BuiltInStores.KAFKA))
-                .isPresent();
+        return kafkaStore().isPresent();
+    }
+
+    /** Returns the settings of the {@code kafka} store, if one is used. */
+    public Optional<Map<String, String>> kafkaStore() {
+        return topologyDescription.flatMap(TopologyDescriptionSettings::kafkaStore);
     }
 
     /** Returns the settings of the description store or plugin, unless descriptions are disabled. */

@@ -5,7 +5,6 @@ import dev.topoxy.core.server.ListenSettings;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
-import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
@@ -61,7 +60,7 @@ final class SharedLogin {
     }
 
     private void checkStore(TopologyDescriptionSettings store) {
-        if (store.plugin().equals(BuiltInStores.KAFKA) && isUsedByStore(store.pluginConfig())) {
+        if (store.kafkaStore().filter(this::isUsedByStore).isPresent()) {
             reader.section(TopologySection.SECTION)
                     .warn(
                             TopologySection.PLUGIN,

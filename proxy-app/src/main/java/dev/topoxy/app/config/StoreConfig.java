@@ -20,14 +20,15 @@ final class StoreConfig {
      */
     private static final int MAX_TYPOS = 2;
 
-    private static final ConfigKey<Map<String, String>> PLUGIN_CONFIG = TopologySection.PLUGIN_CONFIG;
-
     private final SectionReader topology;
+    private final ConfigKey<Map<String, String>> setting;
     private final String store;
     private final StoreConfigKeys keys;
 
-    private StoreConfig(SectionReader topology, String store, StoreConfigKeys keys) {
+    private StoreConfig(
+            SectionReader topology, ConfigKey<Map<String, String>> setting, String store, StoreConfigKeys keys) {
         this.topology = topology;
+        this.setting = setting;
         this.store = store;
         this.keys = keys;
     }
@@ -35,13 +36,18 @@ final class StoreConfig {
     /**
      * Returns the configuration for the plugin. Settings of other plugins are returned unchecked.
      *
-     * @param topology the section that contains {@code plugin.config}
+     * @param topology the section that contains the setting
      * @param plugin the name of the store or the class of the plugin
      * @param cluster the name of the cluster, which is used in the default directory
      * @param access how to reach the cluster. Its bootstrap servers are empty if they are invalid
      */
-    static Map<String, String> read(SectionReader topology, String plugin, String cluster, KafkaAccess access) {
-        Map<String, String> written = topology.get(PLUGIN_CONFIG).orElse(Map.of());
+    static Map<String, String> read(
+            SectionReader topology,
+            ConfigKey<Map<String, String>> setting,
+            String plugin,
+            String cluster,
+            KafkaAccess access) {
+        Map<String, String> written = topology.get(setting).orElse(Map.of());
 
         Optional<StoreConfigKeys> keys =
                 access.bootstrapServers().isEmpty() ? Optional.empty() : BuiltInStores.keys(plugin, access);
@@ -49,29 +55,30 @@ final class StoreConfig {
             return written;
         }
         Map<String, String> config = new LinkedHashMap<>(written);
-        config.replaceAll((key, value) -> withoutUnit(topology, key, value));
+        config.replaceAll((key, value) -> withoutUnit(topology, setting, key, value));
         if (plugin.equals(BuiltInStores.FILE)) {
             String directory = written.getOrDefault(FileTopologyStore.DIRECTORY, "data/" + cluster);
             config.put(FileTopologyStore.DIRECTORY, resolve(topology, directory.strip()));
         }
         try {
             return access.withPlugins(config, () -> {
-                new StoreConfig(topology, plugin, keys.get()).check(config);
+                new StoreConfig(topology, setting, plugin, keys.get()).check(config);
                 return config;
             });
         } catch (KafkaException e) {
-            topology.error(PLUGIN_CONFIG, String.valueOf(e.getMessage()));
+            topology.error(setting, String.valueOf(e.getMessage()));
             return config;
         }
     }
 
-    private static String withoutUnit(SectionReader topology, String key, String value) {
+    private static String withoutUnit(
+            SectionReader topology, ConfigKey<Map<String, String>> setting, String key, String value) {
         try {
             return key.endsWith(".ms")
                     ? Quantities.millis(value)
                     : key.endsWith(".bytes") ? Quantities.bytes(value) : value;
         } catch (IllegalArgumentException e) {
-            topology.error(topology.origin(PLUGIN_CONFIG), path(key), String.valueOf(e.getMessage()));
+            topology.error(topology.origin(setting), path(setting, key), String.valueOf(e.getMessage()));
             return value;
         }
     }
@@ -87,7 +94,7 @@ final class StoreConfig {
 
     private void check(Map<String, String> config) {
         Map<String, ConfigNode.Entry> entries =
-                topology.node(PLUGIN_CONFIG.name()).orElse(null) instanceof ConfigNode.Mapping mapping
+                topology.node(setting.name()).orElse(null) instanceof ConfigNode.Mapping mapping
                         ? mapping.entries()
                         : Map.of();
         boolean valid = true;
@@ -98,13 +105,13 @@ final class StoreConfig {
             return;
         }
         Optional<String> findConflict = keys.findConflict(config);
-        findConflict.ifPresent(problem -> topology.error(PLUGIN_CONFIG, problem));
+        findConflict.ifPresent(problem -> topology.error(setting, problem));
         if (findConflict.isEmpty() && topology.checksFiles()) {
             keys.unusable(config).forEach((key, problem) -> {
                 Origin origin = Optional.ofNullable(entries.get(key))
                         .map(entry -> entry.value().origin())
-                        .orElse(topology.origin(PLUGIN_CONFIG));
-                topology.error(origin, path(key), problem);
+                        .orElse(topology.origin(setting));
+                topology.error(origin, path(setting, key), problem);
             });
         }
     }
@@ -117,17 +124,17 @@ final class StoreConfig {
             if (suggestion.isPresent() || !keys.isClientKey(key)) {
                 topology.error(
                         entry.key(),
-                        path(key),
+                        path(setting, key),
                         "is not a setting of the " + store + " store: " + Suggestion.text(suggestion, names));
                 return false;
             }
         }
         Optional<String> problem = value.flatMap(text -> keys.problem(key, text));
-        problem.ifPresent(text -> topology.error(entry.value().origin(), path(key), text));
+        problem.ifPresent(text -> topology.error(entry.value().origin(), path(setting, key), text));
         return value.isPresent() && problem.isEmpty();
     }
 
-    private static String path(String key) {
-        return PLUGIN_CONFIG.name() + "." + key;
+    private static String path(ConfigKey<?> setting, String key) {
+        return setting.name() + "." + key;
     }
 }

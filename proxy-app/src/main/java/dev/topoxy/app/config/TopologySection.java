@@ -91,6 +91,13 @@ final class TopologySection {
             "Settings that are passed to the plugin. For the settings of the built-in stores, see "
                     + "[stores.md](stores.md).");
 
+    private static final ConfigKey<Map<String, String>> KAFKA_COPY = ConfigKey.optional(
+            "kafka.copy",
+            new MapOf<>("values", Types.TEXT),
+            "no copy",
+            "Copies what a plugin accepts to a [`kafka` store](stores.md#kafka) with these settings, or with its defaults"
+                    + " for `{}`. Proxies with a plugin need this for a viewer, history and timelines.");
+
     private static final Single<String> NAMESPACE_TYPE = Types.nonEmpty("a namespace such as kafka://broker1:9092");
 
     private static final ConfigKey<EventType> EVENT_TYPE = ConfigKey.optional(
@@ -135,25 +142,44 @@ final class TopologySection {
                     PLUGIN_TIMEOUT,
                     PLUGIN_THREADS,
                     PLUGIN_QUEUE,
-                    PLUGIN_CONFIG),
+                    PLUGIN_CONFIG,
+                    KAFKA_COPY),
             List.of(OPENLINEAGE.section()));
 
     private TopologySection() {}
 
-    /** Returns the only store through which a viewer can see other proxies. */
-    private static String viewerStore(SectionReader topology) {
-        if (!topology.get(PLUGIN).orElse(BuiltInStores.KAFKA).equals(BuiltInStores.KAFKA)) {
+    /** Returns the settings of the only store through which a viewer can see other proxies. It never runs a plugin. */
+    private static Map<String, String> viewerStore(SectionReader topology, TopologyDescriptionSettings settings) {
+        boolean hasPlugin = isClass(settings.plugin());
+        if (settings.kafkaStore().isEmpty() && hasPlugin) {
+            topology.warn(
+                    PLUGIN,
+                    "a viewer only sees proxies that copy their descriptions to Kafka: set kafka.copy here and in the proxies");
+        } else if (settings.kafkaStore().isEmpty()) {
             topology.error(
-                    PLUGIN, "must be kafka, because a viewer reads the topics of that store: remove this setting");
+                    PLUGIN,
+                    "must be kafka or a plugin, because a viewer reads the topics of the kafka store: remove this setting");
         }
-        if (topology.get(PLUGIN_CONFIG)
-                .map(config -> config.get("fleet.topic"))
-                .filter(String::isBlank)
-                .isPresent()) {
+        Map<String, String> config = settings.kafkaStore().orElse(Map.of());
+        if ("".equals(config.get("fleet.topic"))) {
             topology.error(
-                    PLUGIN_CONFIG, "has an empty fleet.topic, which a viewer must read: name the topic of the proxies");
+                    hasPlugin ? KAFKA_COPY : PLUGIN_CONFIG,
+                    "has an empty fleet.topic, which a viewer must read: name the topic of the proxies");
         }
-        return BuiltInStores.KAFKA;
+        return config;
+    }
+
+    private static boolean isClass(String plugin) {
+        return !plugin.equals(NO_PLUGIN) && !BuiltInStores.names().contains(plugin);
+    }
+
+    private static Optional<Map<String, String>> readCopy(
+            SectionReader topology, String plugin, String cluster, KafkaAccess access) {
+        if (topology.has(KAFKA_COPY) && !isClass(plugin)) {
+            topology.error(KAFKA_COPY, "is only for a plugin: remove it, and use the kafka store with plugin.config");
+        }
+        return topology.get(KAFKA_COPY)
+                .map(written -> StoreConfig.read(topology, KAFKA_COPY, BuiltInStores.KAFKA, cluster, access));
     }
 
     private static String plugin(String text) {
@@ -190,18 +216,23 @@ final class TopologySection {
      */
     static Optional<TopologyDescriptionSettings> read(
             SectionReader topology, Mode mode, String cluster, KafkaAccess access, Optional<Path> pluginsDirectory) {
-        String plugin = mode == Mode.VIEWER ? viewerStore(topology) : topology.getOrDefault(PLUGIN);
+        String plugin =
+                mode == Mode.VIEWER ? topology.get(PLUGIN).orElse(BuiltInStores.KAFKA) : topology.getOrDefault(PLUGIN);
         TopologyDescriptionSettings settings = new TopologyDescriptionSettings(
                 plugin,
                 pluginsDirectory,
-                StoreConfig.read(topology, plugin, cluster, access),
+                StoreConfig.read(topology, PLUGIN_CONFIG, plugin, cluster, access),
                 topology.getOrDefault(MAX_BYTES),
                 topology.getOrDefault(NATIVE),
                 topology.getOrDefault(PLUGIN_TIMEOUT),
                 topology.getOrDefault(PLUGIN_THREADS),
                 topology.getOrDefault(PLUGIN_QUEUE),
                 topology.getOrDefault(REFRESH),
-                topology.getOrDefault(DESCRIBE_TOPICS));
+                topology.getOrDefault(DESCRIBE_TOPICS),
+                readCopy(topology, plugin, cluster, access));
+        if (mode == Mode.VIEWER) {
+            return Optional.of(settings.withKafkaStore(viewerStore(topology, settings)));
+        }
         if (plugin.equals(NO_PLUGIN)) {
             return Optional.empty();
         }
@@ -214,9 +245,9 @@ final class TopologySection {
      * no protocol.
      */
     static void checkEncryption(SectionReader topology, TopologyDescriptionSettings settings, KafkaAccess access) {
-        if (settings.plugin().equals(BuiltInStores.KAFKA)
-                && KafkaTopologyStore.hasOwnConnection(settings.pluginConfig(), access)
-                && settings.pluginConfig().keySet().stream()
+        Map<String, String> config = settings.kafkaStore().orElse(Map.of());
+        if (KafkaTopologyStore.hasOwnConnection(config, access)
+                && config.keySet().stream()
                         .noneMatch(key -> key.endsWith("security.protocol") || key.equals("bootstrap.servers"))) {
             topology.warn(
                     PLUGIN,

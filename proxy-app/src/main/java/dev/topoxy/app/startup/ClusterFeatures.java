@@ -216,7 +216,9 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
 
     private FleetTransport.Connector fleetOf(KafkaTopologyStore kafka) {
         return (forSidecars, interval, receiver) -> FleetTopic.open(
-                config.topologyDescription().orElseThrow().pluginConfig(),
+                config.topologyDescription()
+                        .flatMap(TopologyDescriptionSettings::kafkaStore)
+                        .orElseThrow(),
                 kafka.cluster(),
                 forSidecars,
                 interval,

@@ -177,7 +177,8 @@ class ConfigLoaderTest {
                                         2,
                                         9,
                                         RefreshMode.NEVER,
-                                        DescribeTopics.GROUP)),
+                                        DescribeTopics.GROUP,
+                                        Optional.empty())),
                                 new TopologyChangeSettings(
                                         TopologyChanges.ALLOW_SAFE,
                                         Map.of("test-*", TopologyChanges.ALLOW),

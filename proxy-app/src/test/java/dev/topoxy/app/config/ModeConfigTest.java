@@ -137,4 +137,21 @@ class ModeConfigTest {
         assertThat(load(CLUSTER + setting, Map.of("TOPOXY_MODE", mode)).startPolicy())
                 .isEqualTo(policy);
     }
+
+    @Test
+    void a_viewer_with_the_settings_of_a_plugin_reads_its_copy() throws Exception {
+        ProxyConfig config = load("""
+                mode: viewer
+                clusters:
+                  - bootstrap.servers: b:9092
+                    topology.description:
+                      group.streams.topology.description.class: com.example.Plugin
+                      plugin.config: {url: https://example.com}
+                      kafka.copy: {topic: copies}
+                """, Map.of());
+
+        assertThat(config.clusters().get(0).topologyDescription().orElseThrow().plugin())
+                .isEqualTo("kafka");
+        assertThat(config.clusters().get(0).kafkaStore()).contains(Map.of("topic", "copies"));
+    }
 }

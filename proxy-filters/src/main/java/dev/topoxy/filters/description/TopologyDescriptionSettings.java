@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param pluginQueue maximum number of calls that wait for a thread; further calls are rejected
  * @param refresh time at which stored descriptions are requested again
  * @param describeTopics clients that may read a description
+ * @param kafkaCopy settings of a {@code kafka} store that gets a copy of what the plugin accepts
  */
 public record TopologyDescriptionSettings(
         String plugin,
@@ -32,7 +33,8 @@ public record TopologyDescriptionSettings(
         int pluginThreads,
         int pluginQueue,
         RefreshMode refresh,
-        DescribeTopics describeTopics) {
+        DescribeTopics describeTopics,
+        Optional<Map<String, String>> kafkaCopy) {
 
     /** The name of the setting for {@link #maxBytes()} in the KIP and in messages to clients. */
     public static final String MAX_BYTES_NAME = "group.streams.topology.description.max.bytes";
@@ -60,6 +62,28 @@ public record TopologyDescriptionSettings(
                 DEFAULT_PLUGIN_THREADS,
                 DEFAULT_PLUGIN_QUEUE,
                 RefreshMode.ON_RESTART,
-                DescribeTopics.GROUP);
+                DescribeTopics.GROUP,
+                Optional.empty());
+    }
+
+    /** Returns the settings of the {@code kafka} store, whether it is the only store or has the copy of a plugin. */
+    public Optional<Map<String, String>> kafkaStore() {
+        return plugin.equals(BuiltInStores.KAFKA) ? Optional.of(pluginConfig) : kafkaCopy;
+    }
+
+    /** Returns these settings with a {@code kafka} store in place of the plugin. */
+    public TopologyDescriptionSettings withKafkaStore(Map<String, String> config) {
+        return new TopologyDescriptionSettings(
+                BuiltInStores.KAFKA,
+                pluginsDirectory,
+                config,
+                maxBytes,
+                nativeMode,
+                pluginTimeout,
+                pluginThreads,
+                pluginQueue,
+                refresh,
+                describeTopics,
+                Optional.empty());
     }
 }

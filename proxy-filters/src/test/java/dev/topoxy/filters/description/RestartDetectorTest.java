@@ -84,7 +84,8 @@ class RestartDetectorTest {
                             1,
                             100,
                             refresh,
-                            DescribeTopics.GROUP),
+                            DescribeTopics.GROUP,
+                            Optional.empty()),
                     Optional.empty());
             opened.add(created);
             return created;

@@ -126,6 +126,7 @@ public final class TestFilters implements Feature, AutoCloseable {
                 defaults.pluginThreads(),
                 defaults.pluginQueue(),
                 defaults.refresh(),
-                topics);
+                topics,
+                Optional.empty());
     }
 }

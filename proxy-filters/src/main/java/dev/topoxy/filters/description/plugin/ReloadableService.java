@@ -48,6 +48,9 @@ public final class ReloadableService implements TopologyDescriptionService {
 
     private volatile @Nullable AbstractDescriptionService current;
 
+    /** Runs the store that has a copy of a plugin's descriptions. */
+    private volatile Optional<DescriptionCopy> copy = Optional.empty();
+
     /**
      * Creates a service that must not be called before {@link #start}.
      *
@@ -69,6 +72,14 @@ public final class ReloadableService implements TopologyDescriptionService {
      */
     public void release(Optional<ServiceSetup> next) {
         closeIf(running -> !running.canServe(next) && !running.setup.isMemory());
+        if (!copy.map(DescriptionCopy::setup).equals(next.flatMap(ServiceSetup::copy))) {
+            closeCopy();
+        }
+    }
+
+    private void closeCopy() {
+        copy.ifPresent(running -> running.store().close());
+        copy = Optional.empty();
     }
 
     /**
@@ -77,6 +88,15 @@ public final class ReloadableService implements TopologyDescriptionService {
      * @throws PluginLoadException if the plugin cannot be used; the message explains the problem and how to fix it
      */
     public synchronized void start(ServiceSetup next, StartPolicy policy) throws PluginLoadException {
+        startPlugin(next, policy);
+        if (copy.isEmpty() && next.copy().isPresent()) {
+            var store = new ReloadableService(clusterName, PluginListener.NONE, storeShare, groupShare);
+            store.start(next.copy().get(), policy);
+            copy = Optional.of(new DescriptionCopy(next.copy().get(), store, this, groupShare, System::nanoTime));
+        }
+    }
+
+    private void startPlugin(ServiceSetup next, StartPolicy policy) throws PluginLoadException {
         Running kept = open.stream()
                 .filter(running -> running.setup.hasSamePlugin(next))
                 .findFirst()
@@ -179,17 +199,24 @@ public final class ReloadableService implements TopologyDescriptionService {
     @Override
     public void groupSeen(String groupId) {
         current().groupSeen(groupId);
+        copy.ifPresent(running -> running.store().groupSeen(groupId));
     }
 
     @Override
     public boolean requiresTopologyPush(AuthorizableRequestContext context, TopologyVersion topology, boolean joined) {
-        return current().requiresTopologyPush(context, topology, joined);
+        boolean required = current().requiresTopologyPush(context, topology, joined);
+        if (!required) {
+            copy.ifPresent(running -> running.catchUp(context, topology));
+        }
+        return required;
     }
 
     @Override
     public CompletableFuture<Void> setTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return current().setTopology(context, topology, description);
+        return current()
+                .setTopology(context, topology, description)
+                .thenRun(() -> copy.ifPresent(running -> running.add(context, topology, description)));
     }
 
     @Override
@@ -200,7 +227,9 @@ public final class ReloadableService implements TopologyDescriptionService {
     @Override
     public CompletableFuture<Void> refreshTopology(
             AuthorizableRequestContext context, TopologyVersion topology, StreamsGroupTopologyDescription description) {
-        return current().refreshTopology(context, topology, description);
+        return current()
+                .refreshTopology(context, topology, description)
+                .thenRun(() -> copy.ifPresent(running -> running.add(context, topology, description)));
     }
 
     @Override
@@ -215,12 +244,16 @@ public final class ReloadableService implements TopologyDescriptionService {
 
     @Override
     public Optional<String> outage() {
-        return current().outage();
+        return current()
+                .outage()
+                .or(() -> copy.flatMap(running -> running.store().outage()));
     }
 
     @Override
     public Optional<TopologyHistory> history() {
-        return current().history();
+        return current()
+                .history()
+                .or(() -> copy.flatMap(running -> running.store().history()));
     }
 
     @Override
@@ -242,16 +275,19 @@ public final class ReloadableService implements TopologyDescriptionService {
 
     @Override
     public CompletableFuture<Void> deleteTopology(AuthorizableRequestContext context, String groupId) {
+        copy.ifPresent(running -> running.store().deleteTopology(context, groupId));
         return current().deleteTopology(context, groupId);
     }
 
     @Override
     public CompletableFuture<Void> retireTopology(AuthorizableRequestContext context, String groupId) {
+        copy.ifPresent(running -> running.store().retireTopology(context, groupId));
         return current().retireTopology(context, groupId);
     }
 
     @Override
     public void close() {
         closeIf(running -> true);
+        closeCopy();
     }
 }

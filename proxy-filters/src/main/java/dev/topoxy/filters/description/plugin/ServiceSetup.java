@@ -15,6 +15,12 @@ import java.util.Optional;
 public record ServiceSetup(
         KafkaAccess cluster, TopologyDescriptionSettings settings, Optional<OpenLineageSettings> openLineage) {
 
+    /** Returns the settings of the store with the copy. Only the plugin's service tells the data catalog. */
+    Optional<ServiceSetup> copy() {
+        return settings.kafkaCopy()
+                .map(config -> new ServiceSetup(cluster, settings.withKafkaStore(config), Optional.empty()));
+    }
+
     boolean isMemory() {
         return settings.plugin().equals(BuiltInStores.MEMORY);
     }

@@ -110,7 +110,8 @@ class PluginLoaderTest {
                 1,
                 1,
                 RefreshMode.NEVER,
-                DescribeTopics.GROUP);
+                DescribeTopics.GROUP,
+                Optional.empty());
     }
 
     private ReloadableService create(String plugin) throws PluginLoadException {

@@ -57,7 +57,8 @@ class ReloadableServiceTest {
                         defaults.pluginThreads(),
                         defaults.pluginQueue(),
                         defaults.refresh(),
-                        defaults.describeTopics()),
+                        defaults.describeTopics(),
+                        Optional.empty()),
                 Optional.empty());
     }
 
