@@ -34,6 +34,7 @@ public abstract class Command {
                 new CheckTopologyCommand(),
                 new PublishTopologyCommand(),
                 new DoctorCommand(),
+                new AclsCommand(),
                 new TestWebhookCommand(),
                 new HealthCommand(),
                 new PingCommand());

@@ -132,7 +132,7 @@ public final class RunOptions {
         return """
             Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE
                    topoxy audit|top|explain|groups|describe|diff|check-topology|publish-topology
-                   topoxy doctor|health|ping|test-webhook|completion [bash|zsh]
+                   topoxy doctor|acls|health|ping|test-webhook|completion [bash|zsh]
             A Kafka proxy that shows what your Kafka Streams applications are doing. Commands have a --help.
             """ + CommandArguments.help(ALL) + """
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190

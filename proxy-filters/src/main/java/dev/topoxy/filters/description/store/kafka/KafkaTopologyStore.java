@@ -32,6 +32,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
@@ -86,6 +88,19 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     /** Returns the configuration keys of this store. The parameter is the same as for the constructor. */
     public static StoreConfigKeys keys(KafkaAccess cluster) {
         return TopicSettings.keys(cluster);
+    }
+
+    /** The topics of a store, and the brokers that have them. */
+    public record Topics(String bootstrapServers, List<String> names) {}
+
+    /** Returns the topics that a store with these settings uses. */
+    public static Topics topics(Map<String, ?> configs, KafkaAccess cluster) {
+        TopicSettings store = TopicSettings.of(configs, cluster);
+        return new Topics(
+                String.valueOf(store.admin().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)),
+                Stream.concat(Stream.of(store), TopicSettings.fleet(configs, cluster, false).stream())
+                        .map(TopicSettings::topic)
+                        .toList());
     }
 
     /** Returns whether a store with these settings connects without the TLS and the credentials of the cluster. */
