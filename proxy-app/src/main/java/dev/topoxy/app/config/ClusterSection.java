@@ -379,6 +379,9 @@ final class ClusterSection {
                 cluster.get(CHANGES_GROUPS).orElse(Map.of()),
                 cluster.getOrDefault(CHANGES_TIMEOUT),
                 cluster.get(CHANGES_MIN_BROKER_VERSION));
+        ApplicationPatterns.warnings(
+                        cluster.get(CHANGES_GROUPS).orElse(Map.of()).keySet())
+                .forEach(warning -> cluster.warn(CHANGES_GROUPS, warning));
         if (settings.isEnabled() && !hasStore) {
             cluster.error(
                     CHANGES,

@@ -71,7 +71,13 @@ public final class ConfigLoader {
      */
     public ProxyConfig fromText(String name, String text) throws InvalidConfigException {
         ConfigErrors errors = new ConfigErrors();
-        return read(YamlFile.read(name, text, new EnvironmentSubstitution(environment), errors), errors);
+        try {
+            return read(YamlFile.read(name, text, new EnvironmentSubstitution(environment), errors), errors);
+        } catch (InvalidConfigException e) {
+            YamlFile.reportInvisibleCharacters(name, text, errors);
+            errors.throwIfAny(e.access());
+            throw e;
+        }
     }
 
     /** Creates a configuration with one cluster from command line options. */

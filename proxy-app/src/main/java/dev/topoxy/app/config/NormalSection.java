@@ -26,20 +26,18 @@ final class NormalSection {
             .map(NormalSection::word)
             .toList();
 
+    /** Long enough for a job that runs once a year. */
+    private static final ValueType<Duration> LIMIT =
+            Types.millis(1000, Duration.ofDays(400).toMillis());
+
     static final ConfigKey<List<String>> APPLICATIONS =
             ConfigKey.required("applications", Types.APPLICATION_PATTERNS, "`*` stands for any text.");
     static final ConfigKey<List<String>> CLUSTERS = ConfigKey.optional(
             "clusters", new ListOf<>(Types.NON_EMPTY_TEXT), "all", "Names of the clusters in which the entry applies.");
     static final ConfigKey<Duration> MAX_DELAY = ConfigKey.optional(
-            "max.delay.ms",
-            Types.millis(1000, Integer.MAX_VALUE),
-            "learned",
-            "Time that records may wait while the application runs.");
+            "max.delay.ms", LIMIT, "learned", "Time that records may wait while the application runs.");
     static final ConfigKey<Duration> MAX_STOPPED = ConfigKey.optional(
-            "max.stopped.ms",
-            Types.millis(1000, Integer.MAX_VALUE),
-            "learned",
-            "Time that the application may be stopped while records wait.");
+            "max.stopped.ms", LIMIT, "learned", "Time that the application may be stopped while records wait.");
     static final ConfigKey<List<String>> IGNORE = ConfigKey.optional(
             "ignore",
             new ListOf<>(new Single<>("a kind of problem or risk", NormalSection::kind)),

@@ -47,8 +47,7 @@ final class Types {
 
     static final Single<URI> HTTP_URL = httpUrl("https://catalog.example/api/v1/lineage");
 
-    static final ValueType<List<String>> APPLICATION_PATTERNS =
-            new ListOf<>(new Single<>("a pattern like orders-*", NON_EMPTY_TEXT.parser()));
+    static final ValueType<List<String>> APPLICATION_PATTERNS = new ApplicationPatterns();
 
     static final Single<HostPort> HOST_PORT = new Single<>("host:port", Types::hostPort);
 
@@ -85,12 +84,11 @@ final class Types {
     }
 
     static Single<Integer> bytes(int min, int max) {
-        return new Single<>(
-                "a number from " + min + " to " + max,
-                text -> number(text, Quantities.bytes(text), "a size in bytes", min, max));
+        return new Single<>("a number from " + min + " to " + max, text ->
+                (int) number(text, Quantities.bytes(text), "a size in bytes", min, max));
     }
 
-    static Single<Duration> millis(int min, int max) {
+    static Single<Duration> millis(long min, long max) {
         return new Single<>(
                 "milliseconds from " + min + " to " + max,
                 text -> Duration.ofMillis(number(text, Quantities.millis(text), "a number of milliseconds", min, max)));
@@ -117,13 +115,13 @@ final class Types {
     }
 
     static int number(String text, String what, int min, int max) {
-        return number(text, text, what, min, max);
+        return (int) number(text, text, what, min, max);
     }
 
     /** Parses the digits that the text stands for. */
-    private static int number(String text, String digits, String what, int min, int max) {
+    private static long number(String text, String digits, String what, long min, long max) {
         try {
-            int number = Integer.parseInt(digits);
+            long number = Long.parseLong(digits);
             if (number >= min && number <= max) {
                 return number;
             }

@@ -1,6 +1,8 @@
 package dev.topoxy.app.config;
 
 import dev.topoxy.filters.monitor.report.alert.AlertSettings.Route;
+import dev.topoxy.filters.alert.AlertSettings;
+import dev.topoxy.filters.alert.AlertSettings.Route;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +45,14 @@ final class WebhookSection {
         List<Route> routes = new ArrayList<>();
         for (SectionReader route : webhook.list(ROUTES.section())) {
             List<String> applications = route.get(APPLICATIONS).orElse(List.of());
+            for (String pattern : applications) {
+                if (AlertSettings.covers(routes, pattern)) {
+                    route.warn(
+                            APPLICATIONS,
+                            "'" + pattern
+                                    + "' has no effect, because an earlier route matches first: move this route up");
+                }
+            }
             ROUTES.read(route, route.get(ROUTE_URL), url -> route.path() + ".url")
                     .ifPresent(endpoint -> routes.add(new Route(applications, endpoint)));
         }
@@ -50,6 +60,9 @@ final class WebhookSection {
         if (url.isEmpty() && !webhook.hasErrors() && SECTION.keys().stream().anyMatch(webhook::has)) {
             webhook.warn(
                     "has settings for a URL, but no url: set it, or move them to the routes, which inherit nothing");
+        }
+        if (url.isPresent() && AlertSettings.covers(routes, "*")) {
+            webhook.warn(URL, "gets nothing, because a route matches all applications: remove one of them");
         }
         DEFAULT.read(webhook, url, any -> "webhook.url")
                 .ifPresent(endpoint -> routes.add(new Route(List.of("*"), endpoint)));

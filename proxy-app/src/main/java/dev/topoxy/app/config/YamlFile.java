@@ -5,8 +5,11 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
@@ -30,6 +33,9 @@ final class YamlFile {
 
     private static final int NODE_SIZE = 16;
     private static final String MERGE_KEY = "<<";
+
+    /** Finds the first character of a line, before any comment, that only looks like a space or like nothing. */
+    private static final Pattern INVISIBLE = Pattern.compile("^[^#]*?([\\p{Zs}\\x{200B}&&[^ ]])");
 
     private record Anchored(ConfigNode node, long size) {}
 
@@ -67,6 +73,22 @@ final class YamlFile {
             throw errors.fatal(origin(name, e.getProblemMark()), "not valid YAML: " + e.getProblem());
         } catch (YamlEngineException e) {
             throw errors.fatal(new Origin(name, 1, 1), "not a YAML text file: " + e.getMessage());
+        }
+    }
+
+    /** Explains an invalid file by what copying from a web page can leave in it. The parser blames other places. */
+    static void reportInvisibleCharacters(String name, String text, ConfigErrors errors) {
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            Matcher found = INVISIBLE.matcher(lines.get(i));
+            if (found.lookingAt()) {
+                String character = Character.getName(found.group(1).charAt(0)).toLowerCase(Locale.ROOT);
+                errors.add(
+                        new Origin(name, i + 1, found.end()),
+                        "",
+                        "YAML does not read this " + character + " as a space: replace all of them with plain spaces");
+                return;
+            }
         }
     }
 

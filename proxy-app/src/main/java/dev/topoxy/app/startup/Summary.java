@@ -13,6 +13,8 @@ import dev.topoxy.core.server.UpstreamSettings;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.ServerTlsSettings;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.alert.AlertSettings;
+import dev.topoxy.filters.fleet.Mode;
 import dev.topoxy.filters.support.KafkaAccess;
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;
@@ -37,10 +39,11 @@ public final class Summary {
                         + listen + "/"
                         + config.admin().tls().map(Summary::clientCertificates).orElse("")
                         + logins(config.admin().access())));
-        config.alerts()
-                .routes()
-                .forEach(route -> sentences.add(
-                        route.endpoint() + ": gets the problems of " + String.join(", ", route.applications())));
+        for (AlertSettings.Route route : config.alerts().routes()) {
+            List<String> patterns = config.alerts().effectivePatterns(route);
+            sentences.add(route.endpoint() + ": gets "
+                    + (patterns.isEmpty() ? "nothing" : "the problems of " + String.join(", ", patterns)));
+        }
         return sentences;
     }
 

@@ -40,4 +40,18 @@ public record AlertSettings(Optional<PageLinks> page, List<Route> routes) {
     Optional<Route> routeOf(String application) {
         return routes.stream().filter(route -> route.matches(application)).findFirst();
     }
+
+    /** Returns whether one of the routes matches all the names that a pattern matches. */
+    public static boolean covers(List<Route> routes, String pattern) {
+        // Only a star can match the star of the pattern.
+        return routes.stream().anyMatch(route -> route.matches(pattern));
+    }
+
+    /** Returns the patterns of a route that no earlier route covers. */
+    public List<String> effectivePatterns(Route route) {
+        List<Route> earlier = routes.subList(0, routes.indexOf(route));
+        return route.applications.stream()
+                .filter(pattern -> !covers(earlier, pattern))
+                .toList();
+    }
 }

@@ -1,0 +1,39 @@
+package dev.topoxy.app.config;
+
+import dev.topoxy.app.config.ValueType.ListOf;
+import dev.topoxy.app.config.ValueType.Single;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The type of patterns for the names of applications, in which {@code *} stands for any text. */
+final class ApplicationPatterns implements ValueType<List<String>> {
+
+    /** A dot after a word is not suspicious, because {@code com.example.*} is a pattern as intended. */
+    private static final Pattern REGULAR_EXPRESSION = Pattern.compile("(^|[-_])\\.\\*|\\.\\+|^\\^|\\$$|[|?\\[\\\\]");
+
+    private final ListOf<String> list =
+            new ListOf<>(new Single<>("a pattern like orders-*", Types.NON_EMPTY_TEXT.parser()));
+
+    @Override
+    public String description() {
+        return list.description();
+    }
+
+    @Override
+    public Optional<List<String>> read(ConfigNode value, String path, ConfigErrors errors) {
+        Optional<List<String>> patterns = list.read(value, path, errors);
+        warnings(patterns.orElse(List.of())).forEach(warning -> errors.warn(value.origin(), path, warning));
+        return patterns;
+    }
+
+    /** Returns a warning for each pattern that was probably meant as a regular expression. */
+    static Stream<String> warnings(Collection<String> patterns) {
+        return patterns.stream()
+                .filter(REGULAR_EXPRESSION.asPredicate())
+                .map(pattern -> "'" + pattern
+                        + "' looks like a regular expression, but only * is special: specify a pattern like orders-*");
+    }
+}
