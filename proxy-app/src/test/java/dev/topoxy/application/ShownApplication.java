@@ -65,7 +65,7 @@ final class ShownApplication {
         return get("/metrics/applications");
     }
 
-    private String get(String path) throws IOException, InterruptedException {
+    String get(String path) throws IOException, InterruptedException {
         URI address = URI.create("http://" + admin + path);
         return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
                 .body();

@@ -5,7 +5,7 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.filters.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.util.ArrayList;
 import java.util.List;

@@ -87,7 +87,7 @@ final class Doctor {
                 access.login().isEmpty() ? ConnectionCheck.mechanisms(server, access.tls()) : List.of();
         if (!mechanisms.isEmpty()) {
             boolean storeHasLogin = cluster.kafkaStore()
-                    .filter(store -> KafkaTopologyStore.hasOwnConnection(store.pluginConfig(), access))
+                    .filter(store -> KafkaTopologyStore.hasOwnConnection(store, access))
                     .isPresent();
             findings.add(Finding.no(
                             LOGIN,

@@ -2,11 +2,9 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.core.server.DrainSettings;
 import dev.topoxy.core.server.RelaySettings;
+import dev.topoxy.filters.description.plugin.StartPolicy;
 import dev.topoxy.filters.monitor.report.alert.AlertSettings;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
-import dev.topoxy.filters.alert.AlertSettings;
-import dev.topoxy.filters.description.plugin.StartPolicy;
-import dev.topoxy.filters.fleet.Mode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.topoxy.app.startup.Summary;
 import dev.topoxy.core.broker.LoginSettings;
 import dev.topoxy.core.tls.Secret;
+import dev.topoxy.filters.support.ClientLogin;
 import dev.topoxy.filters.support.KafkaAccess;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.SelfSigned;
@@ -178,16 +179,30 @@ class ClientPropertiesTest {
         assertThat(load("\uFEFF" + windows, "own")).isEqualTo(expected);
         assertThat(load(CONFLUENT.replace("=SASL_SSL", "=\"SASL_SSL\""), "own")).isEqualTo(expected);
         assertThat(load(windows.getBytes(UTF_16), "own")).isEqualTo(expected);
-        assertThat(new ConfigLoader(Path.of("elsewhere"), Map.of()).fromText("test", """
+        ProxyConfig inYaml = new ConfigLoader(Path.of("elsewhere"), Map.of()).fromText("test", """
             clusters:
               - bootstrap.servers: pkc-1.example.com:9092
                 upstream:
                   security.protocol: SASL_SSL
                   sasl.mechanism: PLAIN
                   sasl.jaas.config: %s required username='KEY' password='s3cret';
-            """.formatted(PLAIN)))
-                .isEqualTo(expected);
-    }
+            """.formatted(PLAIN));
+ClusterConfig fromFile = expected.clusters().get(0);
+assertThat(inYaml.clusters().get(0).upstream()).isEqualTo(fromFile.upstream());
+assertThat(inYaml.clusters().get(0).access()).isEqualTo(fromFile.access().withLogin(((ClientLogin.Renewable) fromFile.access().login().orElseThrow()).atStart()));
+}
+
+@Test
+void the_login_follows_its_file_unless_that_has_become_invalid() throws Exception {
+ClientLogin login = cluster(CONFLUENT, "own").access().login().orElseThrow();
+Map<String, Object> first = login.settings();
+
+load(CONFLUENT.replace("s3cret", "rotated"), "own");
+assertThat(login.settings()).isNotEqualTo(first);
+
+assertThatThrownBy(() -> load("", "own")).isInstanceOf(InvalidConfigException.class);
+assertThat(login.settings()).isEqualTo(first);
+}
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """

@@ -12,10 +12,10 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  * The context of a push: the request's context, and the member and topology that the push names.
  *
  * @param request the context of the request
- * @param memberId the member that pushed
+ * @param memberId the member that pushed; empty if it is unknown
  * @param topology the topology that the member described
  */
-record MemberContext(AuthorizableRequestContext request, String memberId, TopologyVersion topology)
+public record MemberContext(AuthorizableRequestContext request, String memberId, TopologyVersion topology)
         implements PushContext {
 
     @Override

@@ -145,7 +145,8 @@
     event.loop.threads: many
   errors:
     - >-
-      1:1: nonsense: is unknown: valid settings are mode, socket.request.max.bytes, connect.timeout.ms,
+      1:1: nonsense: is unknown: valid settings are mode, startup.fail.fast,
+      socket.request.max.bytes, connect.timeout.ms,
       handshake.timeout.ms, event.loop.threads, shutdown.delay.ms, shutdown.deadline.ms, admin, limits, tcp,
       clusters, normal, webhook
     - >-

@@ -304,10 +304,14 @@ public final class GroupCatalog {
         return versions.current(summary).filter(current -> current.origin() != Origin.OBSERVED);
     }
 
+    boolean hasOutage() {
+        return history.flatMap(TopologyHistory::outage).isPresent();
+    }
+
     private void requireLoaded() {
         if (!isLoaded()) {
             throw new NotAvailableException(
-                    history.flatMap(TopologyHistory::outage).isPresent()
+                    hasOutage()
                             ? DescriptionStoreException.UNAVAILABLE
                             : "The store is still being read. Try again in a moment.",
                     true);

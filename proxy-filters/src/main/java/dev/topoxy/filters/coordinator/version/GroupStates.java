@@ -49,7 +49,9 @@ final class GroupStates {
                         .map(rejection -> state == DescriptionState.STORED
                                 ? "an earlier description is stored, and the latest one was rejected: " + rejection
                                 : rejection)
-                        .orElseGet(() -> state.reason(origin, seen, view)),
+                        .orElseGet(() -> state == DescriptionState.NOT_REQUESTED && catalog.hasOutage()
+                                ? "the description store or plugin is unavailable: see the proxy log"
+                                : state.reason(origin, seen, view)),
                 summary.filter(any -> origin.equals(Optional.of(Origin.PUSHED)))
                         .map(kept -> kept.id().toString())
                         .or(() -> view.flatMap(GroupView::topology)

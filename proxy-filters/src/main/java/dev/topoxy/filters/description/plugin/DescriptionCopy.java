@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.plugin;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.MemberContext;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ final class DescriptionCopy {
             triedRecently.put(topology, true);
             CompletableFuture<Void> unused = plugin.getTopology(context, topology)
                     .thenAccept(found -> found.ifPresentOrElse(
-                            description -> add(context, topology, description), () -> copied.put(topology, true)));
+                            description -> add(new MemberContext(context, "", topology), topology, description), () -> copied.put(topology, true)));
         }
     }
 }

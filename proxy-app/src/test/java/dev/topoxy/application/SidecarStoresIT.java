@@ -1,0 +1,148 @@
+package dev.topoxy.application;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.topoxy.app.cli.Command;
+import dev.topoxy.app.cli.CommandException;
+import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaBroker;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.KafkaTools;
+import dev.topoxy.testkit.NativeTopology;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SharedBrokers;
+import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.TestPluginJar;
+import dev.topoxy.testkit.Totals;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real applications behind sidecars whose store is refused, or that have a plugin. */
+@Tag("long")
+class SidecarStoresIT {
+
+    /** Longer than the longest pause after a rejected login. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @TempDir
+    Path directory;
+
+    private final String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+    private final int admin = FreePorts.one();
+
+    @Test
+    void an_application_works_with_a_wrong_store_password_and_is_described_once_that_is_corrected() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withSasl(BrokerSasl.withAdmin().withPlainUser("topoxy", "rotated")));
+        Map<String, String> environment =
+                Map.of("TOPOXY_CONFIG", """
+                mode: sidecar
+                admin.listen: 127.0.0.1:%d
+                clusters:
+                  - bootstrap.servers: %s
+                    listen: %s
+                    upstream.command.config: %s
+                    topology.changes: allow-safe
+                    topology.description.group.streams.topology.description.class: kafka
+                """.formatted(admin, cluster.bootstrap(), listen, writeLogin("outdated")));
+        grantPrintedAcls(cluster, environment);
+        var setup = StreamsApp.Setup.of(listen, "wrong-password")
+                .withSettings(BrokerSasl.plainClient("admin", "admin-secret"));
+        cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
+        var shown = new ShownApplication(admin, setup.applicationId());
+        Path log = directory.resolve("sidecar.log");
+
+        try (ProxyProcess unused = ProxyProcess.start(List.of(), environment, listen, log);
+                StreamsApp app = StreamsApp.start(setup)) {
+            app.produce(10);
+            Totals.await(cluster.bootstrap(KafkaBroker.INTERNAL), setup.topics().totals(), "product-9", "1");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(shown.get("/readyz")).contains("degraded", "rejected the login"));
+            assertThat(log).content().contains("rejected the login").doesNotContain("outdated");
+            assertThat(shown.get("/metrics")).contains("topoxy_store_available{cluster=\"main\"} 0");
+            assertThat(shown.group("").toString()).contains("store or plugin is unavailable");
+
+            writeLogin("rotated");
+
+            awaitStored(shown);
+            assertThat(shown.get("/metrics")).contains("topoxy_store_available{cluster=\"main\"} 1");
+            assertThat(app.failure()).isEmpty();
+        }
+    }
+
+    private Path writeLogin(String password) throws IOException {
+        return Files.write(
+                directory.resolve("client.properties"),
+                BrokerSasl.plainClient("topoxy", password).entrySet().stream()
+                        .map(Object::toString)
+                        .toList());
+    }
+
+    /** Runs the commands of {@code topoxy acls} with Kafka's tool, at the listener that needs no login. */
+    private static void grantPrintedAcls(KafkaCluster cluster, Map<String, String> environment)
+            throws CommandException {
+        String script = Command.named("acls").orElseThrow().run(List.of(), environment);
+        script.replace(cluster.bootstrap() + " \"$@\"", cluster.bootstrap(KafkaBroker.INTERNAL))
+                .replace("'", "")
+                .lines()
+                .filter(line -> line.startsWith("kafka-acls.sh "))
+                .map(line -> line.substring(line.indexOf("--")).split(" "))
+                .forEach(arguments -> new KafkaTools(KafkaArtifacts.V4_4)
+                        .run(KafkaTools.ACLS, arguments)
+                        .outOrThrow());
+    }
+
+    @Test
+    void a_viewer_shows_the_members_and_the_topology_that_a_sidecar_with_a_plugin_sees() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+        Files.copy(TestPluginJar.get(), directory.resolve("plugin.jar"));
+        String clusters = """
+                clusters:
+                  - bootstrap.servers: %s
+                    listen: %s
+                    topology.description:
+                      group.streams.topology.description.class: %s
+                      plugins.directory: %s
+                      kafka.copy: {topic: copied-topologies, fleet.topic: copied-fleet, fleet.partitions: 2}
+                """.formatted(cluster.bootstrap(), listen, TestPluginJar.CLASS_NAME, directory);
+        var setup = StreamsApp.Setup.of(listen, "copied");
+        cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
+        var shown = new ShownApplication(admin, setup.applicationId());
+
+        try (ProxyProcess sidecar = start("sidecar", clusters + "admin.listen: none", listen);
+                ProxyProcess viewer = start("viewer", clusters + "admin.listen: " + shown.admin(), shown.admin());
+                StreamsApp unused = StreamsApp.start(setup)) {
+            NativeTopology.awaitAvailable(sidecar.bootstrap(), setup.applicationId());
+            awaitStored(shown);
+            assertThat(shown.drawing()).contains(setup.topics().totals());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(shown.members()).hasSize(1));
+        }
+    }
+
+    private ProxyProcess start(String mode, String config, String address) {
+        return ProxyProcess.start(
+                List.of(),
+                Map.of("TOPOXY_CONFIG", "mode: " + mode + "\n" + config),
+                address,
+                directory.resolve(mode + ".log"));
+    }
+
+    private static void awaitStored(ShownApplication shown) {
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> assertThat(shown.group("").path("state").asText()).isEqualTo("stored"));
+    }
+}
