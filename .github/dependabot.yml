@@ -9,14 +9,21 @@ updates:
       # One proposal, because libraries that depend on each other must agree on their versions.
       libraries:
         update-types: [minor, patch]
+    ignore:
+      # These versions have CVE-2026-22028.
+      - dependency-name: org.webjars.npm:preact
+        versions: ["[10.26.5,10.28.1]"]
   - package-ecosystem: npm
     directory: /.ci/eslint
     schedule:
       interval: monthly
   - package-ecosystem: docker
-    directory: /docker
+    # The values of the chart name the image of oauth2-proxy.
+    directories: [/docker, /helm/topoxy]
     schedule:
-      interval: monthly
+      interval: weekly
+    ignore:
+      - dependency-name: "*topoxy"
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -36,12 +36,21 @@ settings: {}
 # docs/configuration.md.
 clusterSettings: {}
 
+monitor:
+  # `false` turns off the monitoring of applications. Topology descriptions and reviewed deployments keep working.
+  applications: true
+
 store:
   # Store for topology descriptions: `kafka` (a topic, shared by all proxies), `file` (requires one gateway replica and
   # `persistence`), `memory`, `none`, or the class of a plugin.
   type: kafka
   # Settings of the store, such as `topic`. See docs/stores.md. Values can contain `${VARIABLE}` from `env`.
   config: {}
+  kafkaCopy:
+    # Copies what a plugin accepts to a `kafka` store, for history, timelines and a viewer. `viewer.enabled` implies it.
+    enabled: false
+    # Settings of that `kafka` store, such as `topic`.
+    config: {}
   sasl:
     # SASL mechanism of the `kafka` store: `PLAIN`, `SCRAM-SHA-256` or `SCRAM-SHA-512`. If empty, the store uses the
     # login of `upstream`.
@@ -195,7 +204,7 @@ oauth2Proxy:
   # `viewer.admin` or `admin`.
   enabled: false
   # Image of oauth2-proxy.
-  image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.1
+  image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.2
   # Port of its container and of the Service. Point your Ingress at it.
   port: 4180
   # Address of the page in the browser, such as `https://topoxy.example.com`.
@@ -403,6 +412,15 @@ injection:
   namespaceLabels: {}
   # Whether labeled pods are rejected (`Fail`) or created without the sidecar (`Ignore`) if the policy fails.
   failurePolicy: Fail
+  redirect:
+    # Points the application at the sidecar, with the environment variables of `spring` and `quarkus`.
+    frameworks: []
+    # Further variables that get the address of the sidecar, such as `BOOTSTRAP_SERVERS`.
+    bootstrapServersEnv: []
+    # `SASL_PLAINTEXT` if applications log in themselves, otherwise `PLAINTEXT`. Required if `upstream` has TLS or a login.
+    securityProtocol: ""
+    # Further variables that get `securityProtocol`.
+    securityProtocolEnv: []
 
 test:
   # Secret with the client certificate for `helm test`, if `tls.clientAuth` is `required`.

@@ -1,19 +1,15 @@
 # Includes the sidecar in the pods of another chart, for Kubernetes before 1.29. The application keeps its own login.
 mode: sidecar
-bootstrapServers: kafka-bootstrap.kafka:9093
 injection:
   enabled: false
 sidecar:
   native: false
 upstream:
-  tls:
-    enabled: true
-    caSecret: kafka-ca
-store:
-  sasl:
-    mechanism: SCRAM-SHA-512
-    username: orders-topoxy
-    existingSecret: orders-topoxy-store-user
+  commandConfig:
+    existingSecret: orders-topoxy-kafka    # a client.properties with the brokers and Topoxy's user
 admin:
   applications: own
   existingSecret: orders-topoxy-token
+viewer:
+  admin:
+    existingSecret: topoxy-viewer-token    # only used with viewer.enabled

@@ -20,6 +20,9 @@ store:
 admin:
   applications: own
   existingSecret: orders-topoxy-token
+viewer:
+  admin:
+    existingSecret: topoxy-viewer-token    # only used with viewer.enabled
 resources:
   requests:
     cpu: 50m

@@ -1,19 +1,30 @@
-# Adds a sidecar to every pod with the label topoxy.dev/inject: "true". Applications keep their own logins, with
-# security.protocol=SASL_PLAINTEXT. The Secrets must exist in the namespace of each application.
+# Adds a sidecar to every pod with the label topoxy.dev/inject: "true", and points Spring Boot and Quarkus at it.
+# Applications keep their own logins. A viewer shows all of them, and sends their problems to a webhook.
 mode: sidecar
-bootstrapServers: kafka-bootstrap.kafka:9093
+injection:
+  redirect:
+    frameworks: [spring, quarkus]
+    securityProtocol: SASL_PLAINTEXT
+
+# These Secrets must exist in the namespace of each application.
 upstream:
-  tls:
-    enabled: true
-    caSecret: kafka-ca
-store:
-  sasl:
-    mechanism: SCRAM-SHA-512
-    username: topoxy-sidecar
-    existingSecret: topoxy-store-user
+  commandConfig:
+    existingSecret: topoxy-kafka    # a client.properties with the brokers and Topoxy's user
 admin:
   applications: own
-  existingSecret: topoxy-token    # a different token in each namespace
+  existingSecret: topoxy-token      # a different token in each namespace
+
+# These Secrets exist only in the namespace of the release.
+viewer:
+  enabled: true
+  upstream:
+    commandConfig:
+      existingSecret: topoxy-viewer-kafka
+  admin:
+    existingSecret: topoxy-viewer-token
+webhook:
+  existingSecret: topoxy-webhook
+
 resources:
   requests:
     cpu: 50m

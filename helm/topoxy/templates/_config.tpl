@@ -41,6 +41,9 @@
 {{- with $upstream -}}
 {{- $_ := set $cluster "upstream" . -}}
 {{- end -}}
+{{- if eq (toString (.Values.monitor).applications) "false" -}}
+{{- $_ := set $cluster "monitor.applications" false -}}
+{{- end -}}
 {{- $listening := include (print "topoxy.config." .Values.mode) . | fromYaml -}}
 {{- $cluster = mergeOverwrite $cluster $listening (deepCopy .Values.clusterSettings) -}}
 {{- $shutdown := dict
@@ -148,12 +151,30 @@ sasl:
 {{- end }}
 {{- end }}
 
+{{/* Not empty if a kafka store gets a copy of a plugin's descriptions. */}}
+{{- define "topoxy.hasKafkaCopy" -}}
+{{- $plugin := not (has (lower .Values.store.type) (list "kafka" "file" "memory" "none")) -}}
+{{- if and $plugin (or (.Values.store.kafkaCopy).enabled (.Values.viewer).enabled) }}true{{ end }}
+{{- end }}
+
+{{/* Not empty if there is a kafka store, by itself or as a copy. */}}
+{{- define "topoxy.hasKafkaStore" -}}
+{{- if or (eq .Values.store.type "kafka") (include "topoxy.hasKafkaCopy" .) }}true{{ end }}
+{{- end }}
+
+{{/* The settings that the values have for that store. */}}
+{{- define "topoxy.kafkaStoreValues" -}}
+{{ empty (include "topoxy.hasKafkaCopy" .) | ternary .Values.store.config (.Values.store.kafkaCopy).config | default dict | toYaml }}
+{{- end }}
+
 {{- define "topoxy.config.store" -}}
+{{- $client := dict -}}
+{{- if and (include "topoxy.hasKafkaStore" .) (not (include "topoxy.commandConfigSecret" .)) -}}
+{{- $client = include "topoxy.config.storeClient" . | fromYaml -}}
+{{- end -}}
 {{- $config := dict -}}
 {{- if eq .Values.store.type "kafka" -}}
-{{- if not (include "topoxy.commandConfigSecret" .) -}}
-{{- $config = include "topoxy.config.storeClient" . | fromYaml -}}
-{{- end -}}
+{{- $config = $client -}}
 {{- else if eq .Values.store.type "file" -}}
 {{- if eq .Values.mode "sidecar" -}}
 {{- fail "store.type: file requires a gateway, because the files of a sidecar are deleted with its pod: use kafka" -}}
@@ -168,6 +189,10 @@ group.streams.topology.description.class: {{ .Values.store.type }}
 plugin.config:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- if include "topoxy.hasKafkaCopy" . }}
+kafka.copy:
+  {{- include "topoxy.kafkaStoreValues" . | fromYaml | mergeOverwrite $client | toYaml | nindent 2 }}
+{{- end }}
 {{- end }}
 
 {{/* Login of the kafka store, as an object like store.sasl. Empty if the store does not log in. */}}
@@ -181,11 +206,22 @@ plugin.config:
 {{- end -}}
 {{- else if .Values.store.sasl.mechanism -}}
 {{ toYaml .Values.store.sasl }}
-{{- else if and .Values.upstream.sasl.mechanism (not (hasKey .Values.store.config "client.sasl.jaas.config")) -}}
+{{- else if and .Values.upstream.sasl.mechanism (not (hasKey (include "topoxy.kafkaStoreValues" . | fromYaml) "client.sasl.jaas.config")) -}}
 {{- if eq .Values.upstream.sasl.mechanism "OAUTHBEARER" -}}
 {{- fail "store.sasl: the kafka store cannot use the OAUTHBEARER login of upstream.sasl: set another user, or client.sasl.jaas.config in store.config" -}}
 {{- end -}}
 {{ pick .Values.upstream.sasl "mechanism" "username" "existingSecret" "key" | toYaml }}
+{{- end }}
+{{- end }}
+
+{{/*
+Secret from which the kafka store of an injected sidecar reads its password at each login, so that a change needs no
+restart of the application. Empty for other containers, because a chart that includes one may not include its volumes.
+*/}}
+{{- define "topoxy.storePasswordSecret" -}}
+{{- $hasProviders := include "topoxy.kafkaStoreValues" . | contains "config.providers" -}}
+{{- if and (eq .Values.mode "sidecar") .Values.injection.enabled (include "topoxy.hasKafkaStore" .) (not $hasProviders) -}}
+{{ (include "topoxy.storeSasl" . | fromYaml).existingSecret | default "" }}
 {{- end }}
 {{- end }}
 
@@ -216,10 +252,15 @@ client.ssl.keystore.key: ${TOPOXY_STORE_KEY}
 {{- with $sasl }}
 {{- $_ := required "store.sasl.existingSecret: name the Secret with the password" .existingSecret }}
 {{- $module := hasPrefix "SCRAM" .mechanism | ternary "scram.ScramLoginModule" "plain.PlainLoginModule" }}
+{{- $rereads := include "topoxy.storePasswordSecret" $ }}
 client.sasl.mechanism: {{ .mechanism }}
+{{- if $rereads }}
+client.config.providers: secret
+client.config.providers.secret.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
+{{- end }}
 client.sasl.jaas.config: >-
   org.apache.kafka.common.security.{{ $module }} required
   username={{ required "store.sasl.username: name the user of the store" .username | quote }}
-  password="${TOPOXY_STORE_PASSWORD}";
+  password="{{ if $rereads }}$${secret:/etc/topoxy/store-sasl:{{ .key }}}{{ else }}${TOPOXY_STORE_PASSWORD}{{ end }}";
 {{- end }}
 {{- end }}

@@ -71,7 +71,7 @@ runAsGroup: 65532
   value: {{ .Values.logLevel }}
 - name: TOPOXY_LOG_FORMAT
   value: {{ .Values.logFormat }}
-{{- if eq .Values.store.type "kafka" }}
+{{- if include "topoxy.hasKafkaStore" . }}
 {{- with include "topoxy.storeSasl" . | fromYaml }}
 - name: TOPOXY_STORE_PASSWORD
   valueFrom:
@@ -156,6 +156,9 @@ upstream-client: {{ . }}
 {{- end }}
 {{- with include "topoxy.commandConfigSecret" . }}
 command-config: {{ . }}
+{{- end }}
+{{- with include "topoxy.storePasswordSecret" . }}
+store-sasl: {{ . }}
 {{- end }}
 {{- if .Values.upstream.sasl.mechanism }}
 upstream-sasl: {{ .Values.upstream.sasl.existingSecret }}

@@ -63,7 +63,7 @@ valueFrom:
     - --redirect-url={{ include "topoxy.oauth2Proxy.url" . }}/oauth2/callback
     - --code-challenge-method=S256
     - --email-domain=*
-    - --skip-provider-button
+    {{- /* No --skip-provider-button, because only the sign-in page keeps the #/… of a link in an alert. */}}
     - --cookie-refresh=5m
     - --api-route=^/api/
     {{- with $proxy.extraArgs }}

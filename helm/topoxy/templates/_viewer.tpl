@@ -1,7 +1,11 @@
 {{/* The values of the release as the viewer sees them, so that it can use the templates of gateways and sidecars. */}}
 {{- define "topoxy.viewerValues" -}}
 {{- $viewer := deepCopy .Values.viewer -}}
-{{- $values := mergeOverwrite (deepCopy .Values) (pick $viewer "store" "upstream") -}}
+{{- $values := deepCopy .Values -}}
+{{- /* The viewer reads the copy of a plugin, and gets none of the plugin's settings. */ -}}
+{{- $_ := include "topoxy.kafkaStoreValues" . | fromYaml | set $values.store "config" -}}
+{{- $_ := set $values.store "type" "kafka" -}}
+{{- $values = mergeOverwrite $values (pick $viewer "store" "upstream") -}}
 {{- $admin := omit $values.admin "applications" -}}
 {{- if include "topoxy.viewerHasOwnAdmin" . -}}
 {{- $admin = mergeOverwrite (pick $admin "port" "url" "open" "tls") (dict "key" "token") ($viewer.admin | default dict) -}}

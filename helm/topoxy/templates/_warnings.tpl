@@ -19,7 +19,7 @@ image.repository: Topoxy is not published as {{ .Values.image.repository }}, so 
 
 {{- define "topoxy.warnings.sidecars" -}}
 {{- if eq .Values.mode "sidecar" }}
-{{- if and (eq .Values.store.type "kafka") (ne (toString .Values.admin.applications) "own") }}
+{{- if and (include "topoxy.hasKafkaStore" .) (ne (toString .Values.admin.applications) "own") }}
 admin.applications: each sidecar serves the applications of all teams: set admin.applications: own in the chart's values
 {{- end }}
 {{- $ofTeams := list }}
@@ -83,7 +83,7 @@ monitoring.applications: Prometheus holds the administrator's token{{ if eq $.Va
 {{- $file := include "topoxy.commandConfigSecret" . }}
 {{- $lendsFile := or (and $file (eq (toString ($upstream.commandConfig).clientLogin) "shared")) (eq (get $settings "client.login") "shared") }}
 {{- /* With SASL, brokers take the user from the login, not from the certificate. */}}
-{{- $storeLogsIn := or .Values.store.sasl.mechanism (hasKey .Values.store.config "client.sasl.jaas.config") }}
+{{- $storeLogsIn := or .Values.store.sasl.mechanism (hasKey (include "topoxy.kafkaStoreValues" . | fromYaml) "client.sasl.jaas.config") }}
 {{- $lent := "" }}
 {{- if or $upstream.sasl.mechanism $settings.sasl }}
 {{- $lent = "upstream.sasl" }}
@@ -96,7 +96,7 @@ monitoring.applications: Prometheus holds the administrator's token{{ if eq $.Va
 {{ $lent }}: every pod that reaches the gateway acts as this user: remove it so that clients log in themselves, restrict them with tls.clientAuth or networkPolicy.clients, or confirm it with upstream.sharedLogin: true
 {{- end }}
 
-{{- if eq .Values.store.type "kafka" }}
+{{- if include "topoxy.hasKafkaStore" . }}
 {{- $effect := "clients act as the user of the store, so they can read and forge the records of all applications" }}
 {{- if $lendsFile }}
 {{- if not $storeLogsIn }}

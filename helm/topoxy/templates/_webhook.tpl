@@ -8,7 +8,7 @@
 {{- if include "topoxy.sendsMessages" . -}}
 {{- $webhook := deepCopy ((.Values.settings).webhook | default dict) -}}
 {{- $several := or (eq .Values.mode "sidecar") (and (eq .Values.mode "gateway") (or .Values.autoscaling.enabled (gt (int .Values.replicas) 1))) -}}
-{{- if and (.Values.webhook).existingSecret $several (eq .Values.store.type "kafka") -}}
+{{- if and (.Values.webhook).existingSecret $several (include "topoxy.hasKafkaStore" .) -}}
 {{- fail "webhook.existingSecret: each proxy would send the same messages: set viewer.enabled, so that only the viewer sends them" -}}
 {{- end -}}
 {{- range $i, $route := (.Values.webhook).routes -}}

@@ -12,6 +12,7 @@
 {{- $api = $api | default (printf "%s/v1" $group) }}
 {{- $name := printf "%s.%s.topoxy.dev" (include "topoxy.fullname" .) .Release.Namespace }}
 {{- $container := include "topoxy.sidecar.container" . | fromYamlArray | first }}
+{{- $redirect := include "topoxy.redirectEnv" . | fromYaml }}
 {{- $volumes := include "topoxy.sidecar.volumes" . | fromYamlArray }}
 apiVersion: {{ $api }}
 kind: MutatingAdmissionPolicy
@@ -41,6 +42,20 @@ spec:
     - name: has-no-sidecar-yet
       expression: >-
         !has(object.spec.initContainers) || !object.spec.initContainers.exists(c, c.name == {{ .Values.sidecar.name | toJson }})
+  {{- if $redirect }}
+  variables:
+    # The index of the application's container, or -1 if the annotation names none.
+    - name: application
+      expression: >-
+        object.spec.containers.map(c, string(c.name)).indexOf(string(
+          object.metadata.?annotations[?"topoxy.dev/container"]
+            .or(object.metadata.?annotations[?"kubectl.kubernetes.io/default-container"])
+            .orValue(object.spec.containers[0].name)))
+    - name: path
+      expression: '"/spec/containers/" + string(variables.application) + "/env"'
+    - name: names
+      expression: object.spec.containers[variables.application].?env.orValue([]).map(e, string(e.name))
+  {{- end }}
   mutations:
     # Added as the first init container, so that the others can use it.
     - patchType: JSONPatch
@@ -62,6 +77,23 @@ spec:
             {{ include "topoxy.cel" (dict "path" "Object.spec.volumes" "value" .) }}
           }]
           {{- end }}
+    {{- end }}
+    {{- with $redirect }}
+    # A variable is replaced in its place, because later ones may refer to it.
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: |
+          variables.application < 0 ? [] :
+          (size(variables.names) > 0 ? [] : [JSONPatch{op: "add", path: variables.path, value: []}])
+          + [
+            {{- range $name, $value := . }}
+            {{ list $name $value | toJson }},
+            {{- end }}
+          ].map(e, JSONPatch{
+            op: e[0] in variables.names ? "replace" : "add",
+            path: variables.path + "/" + (e[0] in variables.names ? string(variables.names.lastIndexOf(e[0])) : "-"),
+            value: Object.spec.containers.env{name: e[0], value: e[1]}
+          })
     {{- end }}
 ---
 apiVersion: {{ $api }}

@@ -1,6 +1,6 @@
 {{- if (.Values.viewer).enabled }}
-{{- if ne .Values.store.type "kafka" }}
-{{- fail "viewer.enabled: a viewer reads the topics of the kafka store: set store.type: kafka" }}
+{{- if not (include "topoxy.hasKafkaStore" .) }}
+{{- fail "viewer.enabled: a viewer reads the topics of the kafka store: set store.type: kafka, or the class of a plugin" }}
 {{- end }}
 {{- $serviceAccount := include "topoxy.serviceAccountName" . }}
 {{- $values := include "topoxy.viewerValues" . | fromYaml }}

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Loads a rendered configuration as Topoxy would in its pod. */
 final class Configuration {
     private static final String MOUNTS = "/etc/topoxy/";
-    private static final Pattern FILE = Pattern.compile(Pattern.quote(MOUNTS) + "([\\w./-]+)");
+    private static final Pattern FILE = Pattern.compile(Pattern.quote(MOUNTS) + "([\\w.-]+/[\\w./-]+)");
 
     /** Values for all variables in the rendered configurations. */
     private static final Map<String, String> ENVIRONMENT = Map.of(

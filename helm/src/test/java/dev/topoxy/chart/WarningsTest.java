@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +107,17 @@ class WarningsTest {
                     .as("The examples have no certificate for the admin port")
                     .allMatch(warning -> warning.contains("admin.tls"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sidecar-classic.yaml", "sidecar-included.yaml", "sidecar-injected.yaml"})
+    void a_viewer_can_be_added_to_an_example_safely(String example) {
+        Manifests manifests =
+                Chart.render(Optional.of(Chart.EXAMPLES.resolve(example)), Map.of("viewer.enabled", "true"));
+
+        assertThat(manifests.proxies())
+                .isNotEmpty()
+                .allSatisfy(container -> assertThat(logged(container)).isEmpty());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +91,58 @@ class KubernetesIT {
         shell.run(IN_CHART + Example.find(CHART_README, "sidecar-injected.yaml"));
         try {
             shell.expect("kubectl create --dry-run=server -f labeled.yaml -o yaml", "registry.example.com/topoxy:");
+            assertThat(shell.run(
+                            "kubectl create --dry-run=server -f labeled.yaml -o jsonpath={.spec.containers[0].env}"))
+                    .contains("SPRING_KAFKA_BOOTSTRAP_SERVERS", "QUARKUS_KAFKA_STREAMS_SECURITY_PROTOCOL");
         } finally {
             shell.run(Example.find(CHART_README, "helm uninstall"));
         }
+    }
+
+    @Test
+    void injection_changes_the_container_of_the_application_only_on_request() throws IOException {
+        String install = "helm upgrade --install redirect topoxy --set mode=sidecar,bootstrapServers=kafka:9092"
+                + " --set injection.labelValue=redirect,sidecar.name=";
+        String unchanged = "orders: BROKERS=kafka URL=$(BROKERS) ;logs: ;";
+        try {
+            shell.run(install + "first");
+            assertThat(environments("first", "")).isEqualTo(unchanged);
+
+            shell.run(install + "second --set injection.redirect.securityProtocol=PLAINTEXT"
+                    + " --set 'injection.redirect.bootstrapServersEnv={BROKERS}'"
+                    + " --set 'injection.redirect.securityProtocolEnv={PROTOCOL}'");
+            assertThat(environments("second", ""))
+                    .isEqualTo("orders: BROKERS=127.0.0.1:19092 URL=$(BROKERS) PROTOCOL=PLAINTEXT ;logs: ;");
+            for (String annotation : List.of("topoxy.dev/container", "kubectl.kubernetes.io/default-container")) {
+                assertThat(environments("second", annotation + ": logs"))
+                        .isEqualTo(
+                                "orders: BROKERS=kafka URL=$(BROKERS) ;logs: BROKERS=127.0.0.1:19092 PROTOCOL=PLAINTEXT ;");
+            }
+            assertThat(environments("second", "topoxy.dev/container: ''")).isEqualTo(unchanged);
+        } finally {
+            shell.run("helm uninstall redirect");
+        }
+    }
+
+    /** Waits until pods get the sidecar with this name. Returns the variables of a pod, with their values or ConfigMaps. */
+    private static String environments(String sidecar, String annotation) throws IOException {
+        shell.write("redirected.yaml", """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: redirected, labels: {topoxy.dev/inject: redirect}, annotations: {%s}}
+                spec:
+                  containers:
+                    - name: orders
+                      image: orders
+                      env:
+                        - {name: BROKERS, valueFrom: {configMapKeyRef: {name: kafka, key: brokers}}}
+                        - {name: URL, value: $(BROKERS)}
+                    - {name: logs, image: logs}
+                """.formatted(annotation));
+        String create = "kubectl create --dry-run=server -f redirected.yaml -o jsonpath=";
+        shell.expect(create + "'{.spec.initContainers[*].name}'", sidecar);
+        return shell.run(create + "'{range .spec.containers[*]}{.name}: {range .env[*]}"
+                + "{.name}={.value}{.valueFrom.configMapKeyRef.name} {end};{end}'");
     }
 
     @Test

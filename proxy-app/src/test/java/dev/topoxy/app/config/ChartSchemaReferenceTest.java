@@ -42,6 +42,7 @@ class ChartSchemaReferenceTest {
             "clusters[].tls.ssl.truststore.location",
             "clusters[].topology.description.group.streams.topology.description.class",
             "clusters[].topology.description.group.streams.topology.description.plugin.class",
+            "clusters[].topology.description.kafka.copy",
             "clusters[].topology.description.plugin.config");
 
     @Test

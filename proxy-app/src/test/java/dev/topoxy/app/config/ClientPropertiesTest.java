@@ -187,22 +187,26 @@ class ClientPropertiesTest {
                   sasl.mechanism: PLAIN
                   sasl.jaas.config: %s required username='KEY' password='s3cret';
             """.formatted(PLAIN));
-ClusterConfig fromFile = expected.clusters().get(0);
-assertThat(inYaml.clusters().get(0).upstream()).isEqualTo(fromFile.upstream());
-assertThat(inYaml.clusters().get(0).access()).isEqualTo(fromFile.access().withLogin(((ClientLogin.Renewable) fromFile.access().login().orElseThrow()).atStart()));
-}
+        ClusterConfig fromFile = expected.clusters().get(0);
+        assertThat(inYaml.clusters().get(0).upstream()).isEqualTo(fromFile.upstream());
+        assertThat(inYaml.clusters().get(0).access())
+                .isEqualTo(fromFile.access()
+                        .withLogin(((ClientLogin.Renewable)
+                                        fromFile.access().login().orElseThrow())
+                                .atStart()));
+    }
 
-@Test
-void the_login_follows_its_file_unless_that_has_become_invalid() throws Exception {
-ClientLogin login = cluster(CONFLUENT, "own").access().login().orElseThrow();
-Map<String, Object> first = login.settings();
+    @Test
+    void the_login_follows_its_file_unless_that_has_become_invalid() throws Exception {
+        ClientLogin login = cluster(CONFLUENT, "own").access().login().orElseThrow();
+        Map<String, Object> first = login.settings();
 
-load(CONFLUENT.replace("s3cret", "rotated"), "own");
-assertThat(login.settings()).isNotEqualTo(first);
+        load(CONFLUENT.replace("s3cret", "rotated"), "own");
+        assertThat(login.settings()).isNotEqualTo(first);
 
-assertThatThrownBy(() -> load("", "own")).isInstanceOf(InvalidConfigException.class);
-assertThat(login.settings()).isEqualTo(first);
-}
+        assertThatThrownBy(() -> load("", "own")).isInstanceOf(InvalidConfigException.class);
+        assertThat(login.settings()).isEqualTo(first);
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """

@@ -66,7 +66,8 @@ final class DescriptionCopy {
             triedRecently.put(topology, true);
             CompletableFuture<Void> unused = plugin.getTopology(context, topology)
                     .thenAccept(found -> found.ifPresentOrElse(
-                            description -> add(new MemberContext(context, "", topology), topology, description), () -> copied.put(topology, true)));
+                            description -> add(new MemberContext(context, "", topology), topology, description),
+                            () -> copied.put(topology, true)));
         }
     }
 }

@@ -1,0 +1,78 @@
+package dev.topoxy.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SidecarValuesTest {
+
+    private static final String SIDECAR = "mode: sidecar\nbootstrapServers: kafka:9092\n";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{topic: copies}"})
+    void the_viewer_reads_the_copy_of_a_plugin(String copy) throws IOException {
+        List<String> configurations = Chart.render(SIDECAR + "viewer: {enabled: true}\n"
+                        + "store: {type: com.example.Plugin, config: {key: of-the-plugin}, kafkaCopy: {config: " + copy
+                        + "}}")
+                .configurations();
+
+        assertThat(configurations.get(0)).contains("mode: viewer").doesNotContain("of-the-plugin");
+        assertThat(configurations.get(1)).contains("com.example.Plugin", "of-the-plugin");
+        assertThat(kafkaStore(configurations.get(0))).isEqualTo(kafkaStore(configurations.get(1)));
+    }
+
+    @Test
+    void an_injected_sidecar_reads_the_password_of_its_store_for_each_login() throws IOException {
+        Manifests manifests =
+                Chart.render(SIDECAR + "store: {sasl: {mechanism: PLAIN, username: u, existingSecret: s}}");
+        String configuration =
+                manifests.configurations().get(0).replace("/etc/topoxy/store-sasl", directory.toString());
+        Files.writeString(directory.resolve("password"), "first");
+        Map<String, Object> client = new HashMap<>(Map.of("bootstrap.servers", "kafka:9092"));
+        kafkaStore(configuration).forEach((key, value) -> client.put(key.substring("client.".length()), value));
+
+        Files.writeString(directory.resolve("password"), "second");
+
+        assertThat(new AdminClientConfig(client).getPassword("sasl.jaas.config").value())
+                .contains("password=\"second\"");
+        assertThat(manifests.text()).contains("mountPath: \"/etc/topoxy/store-sasl\"");
+    }
+
+    @Test
+    void redirecting_from_brokers_with_tls_needs_a_protocol() {
+        assertThatThrownBy(() -> Chart.render(
+                        SIDECAR + "upstream: {tls: {enabled: true}}\ninjection: {redirect: {frameworks: [spring]}}"))
+                .hasMessageContaining("set SASL_PLAINTEXT");
+    }
+
+    @Test
+    void monitoring_is_only_mentioned_if_it_is_off() {
+        assertThat(Chart.render(SIDECAR).text()).doesNotContain("monitor.applications");
+        assertThat(Chart.render(SIDECAR + "monitor: {applications: false}")
+                        .configurations()
+                        .get(0))
+                .contains("monitor.applications: false");
+    }
+
+    private Map<String, String> kafkaStore(String configuration) throws IOException {
+        return Configuration.load(directory, configuration)
+                .clusters()
+                .get(0)
+                .kafkaStore()
+                .orElseThrow();
+    }
+}
