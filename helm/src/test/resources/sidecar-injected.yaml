@@ -154,7 +154,7 @@ spec:
       volumes:
         - name: topoxy-command-config
           secret:
-            secretName: topoxy-kafka
+            secretName: topoxy-viewer-kafka
             # 0444
             defaultMode: 292
 ---
