@@ -238,7 +238,7 @@ final class EndangeredApp implements AutoCloseable {
         return get("groups/" + name + "/history").path("versions").size();
     }
 
-    private JsonNode get(String path) throws IOException {
+    JsonNode get(String path) throws IOException {
         return MAPPER.readTree(URI.create("http://127.0.0.1:" + around.adminPort + "/api/v1/clusters/main/" + path)
                 .toURL()
                 .openStream());

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.testkit.BrokerSasl;
-import dev.topoxy.testkit.KafkaArtifacts;
-import dev.topoxy.testkit.KafkaTools;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -16,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -78,7 +75,7 @@ final class Losses {
     }
 
     /** Appends each value to those before it, and writes the result. */
-    private static Consumer<StreamsBuilder> append(EndangeredApp app, String store) {
+    static Consumer<StreamsBuilder> append(EndangeredApp app, String store) {
         return builder -> builder.<String, String>stream(app.input)
                 .groupByKey()
                 .reduce(String::concat, Materialized.as(store))
@@ -104,13 +101,8 @@ final class Losses {
 
         assertStateIsLost(app, append(app, "all"));
 
-        String[] arguments = Stream.of(risk.path("command").asText().split(" "))
-                .skip(1)
-                .map(word -> word.replace("\"$BOOTSTRAP_SERVERS\"", app.around.brokers()))
-                .toArray(String[]::new);
-        new KafkaTools(KafkaArtifacts.V4_3)
-                .run("kafka.admin.ConfigCommand", arguments)
-                .outOrThrow();
+        new OperatorShell(app.around.directory(), Map.of("BOOTSTRAP_SERVERS", app.around.brokers()))
+                .paste(risk.path("command").asText());
         await("the command to remove the risk").until(() -> app.risks().isEmpty());
     }
 

@@ -8,12 +8,15 @@ import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.SharedProblem;
 import dev.topoxy.filters.monitor.judge.diagnosis.ErrorText;
+import dev.topoxy.filters.monitor.judge.diagnosis.MissingAcls;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.observe.traffic.Failure;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,7 @@ public record ApplicationList(
             String error,
             String title,
             String text,
+            @Nullable String command,
             Instant since,
             Instant last,
             long count) {
@@ -75,13 +79,17 @@ public record ApplicationList(
         static Rejected of(RejectedClient client) {
             Failure failure = client.failure();
             ErrorText text = ErrorText.of(client);
+            Optional<MissingAcls> acls = MissingAcls.of(client);
+            List<String> sentences = new ArrayList<>(List.of(text.advice()));
+            acls.map(MissingAcls::cautions).ifPresent(sentences::addAll);
             return new Rejected(
                     client.clientId(),
                     failure.source().address(),
                     failure.source().user(),
                     failure.error(),
                     text.title(),
-                    text.advice(),
+                    String.join(" ", sentences),
+                    acls.flatMap(MissingAcls::command).orElse(null),
                     failure.first(),
                     failure.last(),
                     failure.count());

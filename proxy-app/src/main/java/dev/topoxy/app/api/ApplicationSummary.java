@@ -164,7 +164,8 @@ public record ApplicationSummary(
                 application.membership().protocol().map(Records::word).orElse(null),
                 Finding.all(
                         cluster.problems(application.name()),
-                        problem -> NormalLines.of(cluster.groups().cluster(), application, problem)),
+                        problem -> NormalLines.of(
+                                cluster.groups().cluster(), application, problem, cluster.inputRetention(application))),
                 Finding.all(cluster.ignoredProblems(application.name()), any -> Optional.empty()),
                 cluster.risks(application).risks().stream()
                         .map(risk -> RiskEntry.of(

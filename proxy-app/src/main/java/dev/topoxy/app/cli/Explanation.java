@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the text of {@code topoxy explain}: problems, risks, threads, lag, and then events. Times are in UTC. */
@@ -70,6 +71,7 @@ final class Explanation {
             text.ignored(known.summary().ignoredProblems());
             rejection(known.descriptionRejected(), text.lines);
             text.risks(known);
+            text.ifIntended(known.summary());
             text.members(known.members());
             ActivityText.write(known, text.lines);
             text.lag(known);
@@ -119,15 +121,22 @@ final class Explanation {
                 lines.add(INDENT + "$ " + problem.command());
             }
             lines.add(INDENT + "See docs/problems.md#" + problem.kind());
-            ifIntended(problem.ifIntended());
         }
     }
 
-    private void ifIntended(@Nullable String configuration) {
-        String entry = Objects.toString(configuration, "");
-        if (!entry.isEmpty()) {
-            lines.add(INDENT + "If this is intended, add to Topoxy's configuration:");
-            entry.lines().forEach(line -> lines.add(INDENT + INDENT + line));
+    /** Writes one block without indentation, because a file may have the key only once, and only at its top level. */
+    private void ifIntended(ApplicationSummary application) {
+        List<String> blocks = Stream.concat(
+                        application.problems().stream().map(Finding::ifIntended),
+                        application.risks().stream().map(RiskEntry::ifIntended))
+                .filter(block -> !isEmpty(block))
+                .distinct()
+                .toList();
+        if (!blocks.isEmpty()) {
+            lines.add("");
+            lines.add("If some of this is intended, add its entry to Topoxy's configuration:");
+            blocks.get(0).lines().limit(1).forEach(lines::addWithoutPrompt);
+            blocks.stream().flatMap(block -> block.lines().skip(1)).forEach(lines::addWithoutPrompt);
         }
     }
 
@@ -152,7 +161,6 @@ final class Explanation {
         for (RiskEntry risk : details.summary().risks()) {
             lines.add("");
             lines.risk("", risk);
-            ifIntended(risk.ifIntended());
         }
         for (RiskEntry risk : details.summary().ignoredRisks()) {
             lines.add("");

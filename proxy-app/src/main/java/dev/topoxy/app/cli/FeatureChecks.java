@@ -41,7 +41,7 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
         }
         // Kafka 4.1 has the protocol as early access, which is not for production.
         String fix = has(ApiKeys.STREAMS_GROUP_HEARTBEAT) && supportedLevel().orElse(0) >= METADATA_LEVEL_4_2
-                ? "kafka-features.sh upgrade --feature streams.version=1"
+                ? "upgrade the cluster's feature to streams.version=1, as in docs/quickstart.md"
                 : "upgrade the brokers to Kafka 4.2 or newer";
         return Finding.no(subject, "applications can only use the classic protocol", fix)
                 .requiredIf(false);

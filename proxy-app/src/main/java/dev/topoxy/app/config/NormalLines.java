@@ -32,23 +32,30 @@ public final class NormalLines {
             Problem.Kind.RECORDS_DROPPED,
             Problem.Kind.UNEVEN_TASKS);
 
+    private static final String UNKNOWN_RETENTION =
+            "# Only if the input keeps its records for longer than they wait:\n    ";
+
     private NormalLines() {}
 
-    /** Returns the lines for a problem, or empty if it cannot be intended, or if no pattern matches only its application. */
-    public static Optional<String> of(String cluster, Application application, Problem problem) {
+    /**
+     * Returns the lines for a problem, or empty if it cannot be intended, or if no pattern matches only its application.
+     *
+     * @param retention for how long the input keeps records, if that is known and limited. No lines are offered that would
+     *     let records wait for more than half of it without an alarm.
+     */
+    public static Optional<String> of(
+            String cluster, Application application, Problem problem, Optional<Duration> retention) {
         Problem.Kind kind = problem.kind();
         Duration lasted = Duration.between(problem.since(), application.time());
         Duration waited =
                 Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
-        Optional<String> limit = Optional.empty();
+        Optional<String> setting = MAY_BE_INTENDED.contains(kind) ? Optional.of(ignore(kind)) : Optional.empty();
         if (kind == Problem.Kind.STOPPED) {
-            limit = limit(NormalSection.MAX_STOPPED, lasted);
+            setting = limit(kind, NormalSection.MAX_STOPPED, lasted, retention);
         } else if (problem.isDelay()) {
-            limit = limit(NormalSection.MAX_DELAY, waited);
+            setting = limit(kind, NormalSection.MAX_DELAY, waited, retention);
         }
-        return MAY_BE_INTENDED.contains(kind)
-                ? entry(cluster, application.name(), limit.orElseGet(() -> ignore(kind)))
-                : Optional.empty();
+        return setting.flatMap(line -> entry(cluster, application.name(), line));
     }
 
     /** Returns the lines for a risk, or empty if no pattern matches only its application. */
@@ -56,11 +63,18 @@ public final class NormalLines {
         return entry(cluster, application.name(), ignore(risk.kind()));
     }
 
-    private static Optional<String> limit(ConfigKey<Duration> key, Duration exceeded) {
-        return LIMITS.stream()
-                .filter(limit -> Long.parseLong(Quantities.millis(limit)) > exceeded.toMillis())
+    private static Optional<String> limit(
+            Problem.Kind kind, ConfigKey<Duration> key, Duration exceeded, Optional<Duration> retention) {
+        long longest = retention.map(kept -> kept.toMillis() / 2).orElse(Long.MAX_VALUE);
+        Optional<String> setting = LIMITS.stream()
+                .filter(limit -> millis(limit) > exceeded.toMillis() && millis(limit) <= longest)
                 .findFirst()
                 .map(limit -> key.name() + ": " + limit);
+        return retention.isPresent() ? setting : Optional.of(UNKNOWN_RETENTION + setting.orElse(ignore(kind)));
+    }
+
+    private static long millis(String limit) {
+        return Long.parseLong(Quantities.millis(limit));
     }
 
     private static String ignore(Enum<?> kind) {

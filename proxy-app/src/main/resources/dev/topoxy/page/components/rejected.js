@@ -1,5 +1,6 @@
 import {html} from '../lib/preact.js';
 import {ago} from '../lib/format.js';
+import {Command} from './command.js';
 import {Name, Sentence} from './text.js';
 
 /** Clients that the brokers keep out. They may be applications that cannot start, or anyone else. */
@@ -15,6 +16,7 @@ export function RejectedClients({clients = [], now}) {
             <span><${Name} of=${client.clientId} length=${60} /> <span class="quiet">from ${client.address}</span></span>
             <p><b><${Sentence} text=${client.title} /></b> <${Sentence} text=${client.text} /></p>
             <span class="quiet number">${ago(client.last, now)}</span>
+            ${client.command !== undefined && html`<${Command} text=${client.command} />`}
           </li>`)}
       </ol>
     </section>`;

@@ -77,7 +77,7 @@ class ExplanationTest {
                   {'kind':'restoring','title':'Restoring','since':'1970-01-01T00:00:00Z'}]}
                 """);
 
-        assertThat(text).containsOnlyOnce("If this is intended").contains("configuration:\n    normal:\n");
+        assertThat(text).containsOnlyOnce("is intended").contains("configuration:\nnormal:\n");
     }
 
     @Test

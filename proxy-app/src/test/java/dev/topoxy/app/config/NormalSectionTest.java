@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NormalSectionTest {
@@ -46,8 +47,27 @@ class NormalSectionTest {
     }
 
     private static Optional<String> lines(String application, Kind kind, Duration lasted) {
+        return lines(application, kind, lasted, Optional.empty());
+    }
+
+    private static Optional<String> lines(
+            String application, Kind kind, Duration lasted, Optional<Duration> retention) {
         return NormalLines.of(
-                "main", Application.builder(application, NOW).build(), Problem.of(kind, "", "", "", NOW.minus(lasted)));
+                "main",
+                Application.builder(application, NOW).build(),
+                Problem.of(kind, "", "", "", NOW.minus(lasted)),
+                retention);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "FALLING_BEHIND"})
+    void no_lines_hide_an_alarm_until_the_input_has_expired(Kind kind) {
+        Optional<Duration> hour = Optional.of(Duration.ofHours(1));
+
+        assertThat(lines("a", kind, Duration.ofMinutes(2), hour).orElseThrow()).endsWith(": 15m\n");
+        assertThat(lines("a", kind, Duration.ofMinutes(20), hour)).isEmpty();
+        assertThat(lines("a", kind, Duration.ofMinutes(2), Optional.of(Duration.ofMinutes(10))))
+                .isEmpty();
     }
 
     @Test
@@ -101,7 +121,7 @@ class NormalSectionTest {
     void pasted_lines_apply_to_exactly_their_application(String name) throws Exception {
         String lines = lines(name, Kind.STOPPED, Duration.ofMinutes(20)).orElseThrow();
 
-        assertThat(lines).matches("([ -~]+\n){4}");
+        assertThat(lines).matches("([ -~]+\n){5}");
         assertThat(load("main", lines).entries())
                 .containsExactly(new Norms.Entry(
                         name, new Norm(Optional.empty(), Optional.of(Duration.ofMinutes(90)), Set.of())));

@@ -13,6 +13,7 @@ import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.filters.monitor.report.timeline.ApplicationTimeline;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,9 @@ public interface Applications {
 
     /** Returns the metrics that their clients report. */
     LiveMetrics metrics();
+
+    /** Returns the shortest known time for which an input of an application keeps its records. */
+    Optional<Duration> inputRetention(Application application);
 
     /** Returns the latest clients that brokers have kept out, unless this view is restricted to some applications. */
     List<RejectedClient> rejectedClients();

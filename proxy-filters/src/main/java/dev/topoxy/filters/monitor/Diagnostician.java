@@ -6,7 +6,6 @@ import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.filters.monitor.judge.diagnosis.Lineage;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.ProblemTracker;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
 import dev.topoxy.filters.monitor.judge.risk.RiskChecks;
 import dev.topoxy.filters.monitor.judge.risk.RiskReport;
 import dev.topoxy.filters.monitor.model.application.Application;
@@ -16,6 +15,7 @@ import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -151,7 +151,9 @@ final class Diagnostician {
     private boolean diagnose(String name, Lineage lineage) {
         Application application = snapshots.advance(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
-        found.addAll(Diagnosis.ofTrimmedChangelogs(application, () -> changelogsThatKeepTooLittle(application)));
+        found.addAll(Diagnosis.ofShorterChangelogs(
+                application,
+                gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem -> problem.adding("Topoxy has not seen this group use a proxy since it started."));
         } else if (risks.isPresent()) {
@@ -172,13 +174,8 @@ final class Diagnostician {
         return problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries();
     }
 
-    private Set<String> changelogsThatKeepTooLittle(Application application) {
-        return risks.stream()
-                .flatMap(checks -> checks.report(application).risks().stream())
-                .filter(risk ->
-                        risk.kind() == Risk.Kind.CHANGELOG_NOT_COMPACTED || risk.kind() == Risk.Kind.CHANGELOG_EXPIRES)
-                .flatMap(risk -> risk.topics().stream())
-                .collect(Collectors.toSet());
+    Optional<Duration> inputRetention(Application application) {
+        return risks.flatMap(checks -> checks.inputRetention(application));
     }
 
     /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */

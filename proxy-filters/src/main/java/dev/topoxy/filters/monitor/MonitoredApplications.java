@@ -116,6 +116,11 @@ final class MonitoredApplications implements Applications {
     }
 
     @Override
+    public Optional<Duration> inputRetention(Application application) {
+        return diagnostician.inputRetention(application);
+    }
+
+    @Override
     public List<RejectedClient> rejectedClients() {
         return groups.isRestricted() ? List.of() : snapshots.rejectedClients();
     }

@@ -13,6 +13,7 @@ import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.filters.monitor.report.timeline.ApplicationTimeline;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -57,6 +58,11 @@ public final class UnmonitoredApplications implements Applications {
     @Override
     public LiveMetrics metrics() {
         return LiveMetrics.NONE;
+    }
+
+    @Override
+    public Optional<Duration> inputRetention(Application application) {
+        return Optional.empty();
     }
 
     @Override

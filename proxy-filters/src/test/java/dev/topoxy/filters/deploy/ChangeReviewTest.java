@@ -123,7 +123,7 @@ class ChangeReviewTest extends DeploymentFixture {
 
         join(WITH_REFUNDS, "other");
         assertThat(beat("other").errorMessage())
-                .contains("they are not empty: shop-returns-changelog. Delete them before you deploy");
+                .contains("they are not empty: shop-returns-changelog. Unless the new version needs their contents");
         join(WITH_RETURNS, "new");
         assertThat(beat("new").errorMessage()).isNull();
 

@@ -217,8 +217,8 @@ final class ConsequenceFinder {
         return Optional.of(new Consequence(
                         Severity.INFO,
                         unused.size() == 1 ? "1 topic is left behind" : unused.size() + " topics are left behind",
-                        (unused.size() == 1 ? "Delete it" : "Delete them")
-                                + " when the old version will never run again: " + names(unused))
+                        (unused.size() == 1 ? "Keep it" : "Keep them")
+                                + " while you may need the old state or a rollback: " + names(unused))
                 .withTopics(unused));
     }
 

@@ -202,7 +202,7 @@ public enum Rule {
             ACCEPTED,
             "Records of an earlier version would be used again",
             "The running version does not use these topics, but they are not empty: %s.",
-            "Delete them before you deploy, unless the new version needs their contents."),
+            "Unless the new version needs their contents, use new names, or see docs/risks.md#delete-a-topic."),
 
     // Records that the running version has not processed when it stops are skipped or misread.
 

@@ -112,7 +112,7 @@ class TopologyDiffTest {
         assertThat(diff.toString())
                 .contains("  LOSS: KSTREAM-AGGREGATE-STATE-STORE-0000000002 will start empty. The contents of"
                         + " KSTREAM-AGGREGATE-STATE-STORE-0000000001 are not carried over")
-                .contains("will never run again: app-KSTREAM-AGGREGATE-STATE-STORE-0000000001-changelog\n")
+                .contains("or a rollback: app-KSTREAM-AGGREGATE-STATE-STORE-0000000001-changelog\n")
                 .contains("  + processor KSTREAM-MAPVALUES-0000000001\n")
                 .contains("  = processor KSTREAM-AGGREGATE-0000000002 -> KSTREAM-AGGREGATE-0000000003\n");
     }

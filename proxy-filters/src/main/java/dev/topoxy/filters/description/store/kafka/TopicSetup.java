@@ -242,7 +242,8 @@ public final class TopicSetup implements AutoCloseable {
         String needed = settings.purpose().cleanupPolicy();
         if (!List.of(policy.split("\\s*,\\s*", -1)).contains(needed)) {
             throw new TopicUnusableException(name() + " has " + TopicConfig.CLEANUP_POLICY_CONFIG + "=" + policy
-                    + ", but needs " + needed + ": change it, or choose another topic with "
+                    + ", but needs " + needed
+                    + ": change it if nobody else needs its records, or choose another topic with "
                     + settings.purpose().setting());
         }
         if (!compression.equals(TopicRequest.UNCOMPRESSED)) {

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *   <li>It says what was seen.
  *   <li>It names one cause only if the evidence excludes the others. Otherwise it lists those that remain, with a way to
  *       tell them apart.
- *   <li>It advises nothing that loses data, unless the cause is proven. Then it says what is lost.
+ *   <li>If a fix cannot be undone, it says what would be lost, and refers to a procedure in the manual.
  * </ol>
  */
 final class Advice {
@@ -32,8 +32,8 @@ final class Advice {
     static final String EXCEPTIONS = "Typical causes are a record that cannot be processed, a result larger than"
             + " `max.request.size`, and another system that is down.";
 
-    static final String RESET = "Rebuilding the state repeats all output, and loses what the input no longer has."
-            + " Read docs/problems.md first.";
+    static final String REBUILD = "Rebuilding the state repeats all output, and loses what the input no longer has."
+            + " If you need to, follow docs/problems.md#rebuild-the-state.";
 
     static final String SHARED_ID = "If they are different applications, give each its own `application.id`.";
 
@@ -55,7 +55,7 @@ final class Advice {
             if (application.membership().isPlainConsumer()) {
                 return (polls
                                 ? "It keeps polling, so it does not hang. It has paused these partitions, or keeps"
-                                        + " failing to read or commit a record. Its log shows a failure. Without one,"
+                                        + " failing to read or commit a record. Look for an exception in its log. Without one,"
                                 : "It hangs, has paused these partitions, or keeps failing to read or commit a record."
                                         + " A thread dump shows a hang, and its log a failure. Without either,")
                         + " look for a call of `pause()` or a paused connector."

@@ -13,6 +13,9 @@ public record BrokerUser(String seen) {
 
     private static final Pattern AWS_ACCESS_KEY = Pattern.compile("A[KS]IA[A-Z0-9]{12,}");
 
+    /** An API key of Confluent Cloud, where ACLs name the account that owns the key. */
+    private static final Pattern API_KEY = Pattern.compile("[A-Z0-9]{16}");
+
     /** The distinguished name in a certificate, such as {@code CN=orders}. */
     private static final Pattern CERTIFICATE = Pattern.compile("[A-Z0-9.]+=.*");
 
@@ -24,9 +27,15 @@ public record BrokerUser(String seen) {
         return seen.isEmpty()
                         || seen.equals(KafkaPrincipal.ANONYMOUS.getName())
                         || CERTIFICATE.matcher(seen).matches()
+                        || API_KEY.matcher(seen).matches()
                         || usesIam()
                 ? Optional.empty()
                 : Optional.of(seen);
+    }
+
+    /** Returns the principal for a {@link ShellCommand}. */
+    public String principal() {
+        return name().map("User:"::concat).orElse(ShellCommand.PRINCIPAL);
     }
 
     /** Returns whether the client uses AWS IAM, whose policies apply instead of Kafka's ACLs. */

@@ -2,11 +2,11 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
+import dev.topoxy.filters.monitor.model.application.OffsetBreak;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the problems that an application has at one time. {@link ProblemHistory} decides which of them to report. */
@@ -68,13 +68,12 @@ public final class Diagnosis {
     }
 
     /**
-     * Returns the stores that were restored without the start of their changelog. That is no loss for a window store,
-     * unless its changelog keeps too little.
+     * Returns the stores whose changelog starts later or ends earlier than it did.
      *
-     * @param keepTooLittle returns the changelogs whose settings do not fit their store
+     * @param isLoss decides by the settings of the topic and its producer. A window store expects a later start.
      */
-    public static List<Problem> ofTrimmedChangelogs(Application application, Supplier<Set<String>> keepTooLittle) {
-        return LossDiagnosis.ofTrimmed(application, keepTooLittle);
+    public static List<Problem> ofShorterChangelogs(Application application, Predicate<OffsetBreak> isLoss) {
+        return LossDiagnosis.ofShorterChangelogs(application, isLoss);
     }
 
     /** Returns whether there is evidence that the application runs and keeps up with all its partitions, or is a job between two runs. */

@@ -57,8 +57,8 @@ final class DiscoveryDiagnosis {
                 "About "
                         + HumanReadable.plural(
                                 backlogs.stream().mapToLong(Backlog::records).sum(), "record")
-                        + " wait, and the group has no members. Start the application, or delete its group if it is no"
-                        + " longer needed.",
+                        + " wait, and the group has no members. Start the application. If it will never run"
+                        + " again, you can delete its group, which loses its offsets.",
                 since));
     }
 }

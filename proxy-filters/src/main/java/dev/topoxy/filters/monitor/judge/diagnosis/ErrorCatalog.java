@@ -111,7 +111,7 @@ public final class ErrorCatalog {
                 "GROUP_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
                 "{User} may not use group {id}",
-                "Allow the operation Read on the group, and restart the application.");
+                "Allow the operation {groupRight} on the group, and restart the application.");
         fatal(
                 "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
@@ -295,8 +295,7 @@ public final class ErrorCatalog {
                 Patience.OUTAGE,
                 OPEN_TRANSACTION,
                 "An open transaction holds the offset of {partition}",
-                "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, look for it with"
-                        + " `kafka-transactions.sh find-hanging`.");
+                "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, it hangs. The command lists those that have hung for 15 minutes.");
         lasting(
                 "OUT_OF_ORDER_SEQUENCE_NUMBER UNKNOWN_PRODUCER_ID",
                 Patience.OUTAGE,
@@ -325,7 +324,7 @@ public final class ErrorCatalog {
                 Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "The disk that holds {partition} has failed",
-                "Free or replace the disk of its leader.");
+                "Enlarge or repair the disk of its leader. A new disk loses the records that no other replica has.");
         lasting(
                 "COORDINATOR_NOT_AVAILABLE COORDINATOR_LOAD_IN_PROGRESS NOT_COORDINATOR CONCURRENT_TRANSACTIONS"
                         + " TRANSACTION_COORDINATOR_FENCED",

@@ -71,10 +71,35 @@ final class ErrorDiagnosis {
     }
 
     private Stream<Problem> problems(ErrorState state) {
-        return errors.failures().stream()
+        List<Failure> failures = errors.failures().stream()
                 .filter(failure -> ErrorState.of(application, failure) == state)
+                .toList();
+        return failures.stream()
+                .filter(failure -> failures.stream().noneMatch(later -> supersedes(later, failure)))
                 .sorted(Comparator.comparing(Failure::first))
-                .flatMap(failure -> problemOf(failure).stream());
+                .flatMap(failure -> problemOf(failure).map(problem -> withAcls(problem, failure)).stream());
+    }
+
+    /** An application that starts again and is denied something else has got past the earlier denial. */
+    private boolean supersedes(Failure later, Failure earlier) {
+        return isDenial(earlier)
+                && isDenial(later)
+                && !later.succeededSince()
+                && (earlier.succeededSince()
+                        || (!earlier.withholdsTopic()
+                                && errors.hasJoinedAfter(earlier.last())
+                                && Patience.ATTEMPT.hasPassed(earlier.last(), later.last())));
+    }
+
+    private static boolean isDenial(Failure failure) {
+        return StatusDiagnosis.deniesCreation(failure)
+                || ErrorCatalog.find(failure.error())
+                        .filter(entry -> entry.kind() == Problem.Kind.ACCESS_DENIED)
+                        .isPresent();
+    }
+
+    private Problem withAcls(Problem problem, Failure failure) {
+        return isDenial(failure) ? MissingAcls.of(application, failure).offeredIn(problem) : problem;
     }
 
     private Optional<Problem> problemOf(Failure failure) {

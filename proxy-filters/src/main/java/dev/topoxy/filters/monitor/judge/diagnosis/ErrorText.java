@@ -8,7 +8,6 @@ import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Explains a failure with the names in it.
@@ -50,7 +49,7 @@ public record ErrorText(String application, Failure failure) {
         boolean ofTopic = !failure.topic().isEmpty() && isAboutTopic();
         String subject = ofTopic ? failure.topic() : failure.error();
         Problem problem = Problem.of(kind, subject, title(), evidence + advice(), failure.first());
-        return withFix(
+        return withCheck(
                 ofTopic
                         ? problem.inTopic(failure.topic())
                                 .inPartition(failure.target().partition())
@@ -64,38 +63,14 @@ public record ErrorText(String application, Failure failure) {
                 .isPresent();
     }
 
-    private Problem withFix(Problem problem) {
-        BrokerUser user = user();
-        return switch (failure.error()) {
-            case "TOPIC_AUTHORIZATION_FAILED" -> {
-                if (failure.operation() == Operation.CREATE) {
-                    yield allowingInternalTopics(problem, user, application);
-                }
-                yield allowing(problem, user, ShellCommand.ALLOW_TOPIC, right(), failure.topic());
-            }
-            case "GROUP_AUTHORIZATION_FAILED" -> allowing(problem, user, ShellCommand.ALLOW_GROUP, application);
-            case "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" ->
-                allowing(problem, user, ShellCommand.ALLOW_TRANSACTIONS, application + "-");
-            default ->
-                problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
-                                && problem.topic().isPresent()
-                        ? problem.withCommand(ShellCommand.DESCRIBE_TOPIC, failure.topic())
-                        : problem;
-        };
-    }
-
-    /** Returns a problem with the command that lets a user create the internal topics of an application. */
-    static Problem allowingInternalTopics(Problem problem, BrokerUser user, String application) {
-        return allowing(problem, user, ShellCommand.ALLOW_INTERNAL_TOPICS, application + "-");
-    }
-
-    private static Problem allowing(Problem problem, BrokerUser user, ShellCommand form, String... others) {
-        if (user.usesIam()) {
-            return problem;
+    private Problem withCheck(Problem problem) {
+        if (problem.kind() == Problem.Kind.OPEN_TRANSACTION) {
+            return problem.withCommand(ShellCommand.FIND_HANGING_COMMITS);
         }
-        String principal = user.name().map(name -> "User:" + name).orElse(ShellCommand.PRINCIPAL);
-        return problem.withCommand(
-                form, Stream.concat(Stream.of(principal), Stream.of(others)).toArray());
+        return problem.kind() == Problem.Kind.BROKER_UNAVAILABLE
+                        && problem.topic().isPresent()
+                ? problem.withCommand(ShellCommand.DESCRIBE_TOPIC, failure.topic())
+                : problem;
     }
 
     private BrokerUser user() {
@@ -123,8 +98,10 @@ public record ErrorText(String application, Failure failure) {
                 failure.target().partition().isPresent()
                         ? "partition " + failure.target().partition().getAsInt() + " of " + failure.topic()
                         : topic();
-            case "right" -> right();
-            case "action" -> right().equals("Write") ? "write to" : right().toLowerCase(Locale.ROOT);
+            case "right" -> right(failure);
+            case "groupRight" -> mayOnlyDescribeGroup() ? "Describe (for a tool) or Read (for a consumer)" : "Read";
+            case "action" ->
+                right(failure).equals("Write") ? "write to" : right(failure).toLowerCase(Locale.ROOT);
             default -> throw new IllegalArgumentException(placeholder);
         };
     }
@@ -144,7 +121,7 @@ public record ErrorText(String application, Failure failure) {
     }
 
     /** Returns the operation of the ACL that is missing. Read and Write include Describe, which a client needs first. */
-    private String right() {
+    static String right(Failure failure) {
         ClientRole role = failure.source().role();
         return switch (failure.operation()) {
             case CREATE -> "Create";
@@ -156,6 +133,11 @@ public record ErrorText(String application, Failure failure) {
                         ? "Describe"
                         : role == ClientRole.PRODUCER ? "Write" : "Read";
         };
+    }
+
+    private boolean mayOnlyDescribeGroup() {
+        return failure.source().role() == ClientRole.OTHER
+                && (failure.operation() == Operation.FIND_GROUP || failure.operation() == Operation.FETCH_OFFSETS);
     }
 
     private String client() {

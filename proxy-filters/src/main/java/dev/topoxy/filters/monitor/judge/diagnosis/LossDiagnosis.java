@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.model.application.OffsetBreak.Cause;
 import dev.topoxy.filters.monitor.model.application.OffsetBreak.Effect;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.model.application.TaskTime;
 import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,8 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,17 +43,24 @@ final class LossDiagnosis {
     static List<Problem> of(Application application) {
         return problems(
                 application,
-                application.ledger().settledBreaks(application.time()).filter(OffsetBreak::isHarmful));
+                application
+                        .ledger()
+                        .settledBreaks(application.time())
+                        .filter(each -> each.isHarmful() && !isShorterChangelog(each)));
     }
 
-    static List<Problem> ofTrimmed(Application application, Supplier<Set<String>> keepTooLittle) {
-        List<OffsetBreak> trimmed = application
-                .ledger()
-                .settledBreaks(application.time())
-                .filter(each -> each.cause() == Cause.TRIMMED)
-                .toList();
-        Set<String> topics = trimmed.isEmpty() ? Set.of() : keepTooLittle.get();
-        return problems(application, trimmed.stream().filter(each -> topics.contains(each.topic())));
+    static List<Problem> ofShorterChangelogs(Application application, Predicate<OffsetBreak> isLoss) {
+        return problems(
+                application,
+                application
+                        .ledger()
+                        .settledBreaks(application.time())
+                        .filter(LossDiagnosis::isShorterChangelog)
+                        .filter(isLoss));
+    }
+
+    private static boolean isShorterChangelog(OffsetBreak gap) {
+        return gap.effect() == Effect.MISSING && (gap.cause() == Cause.TRIMMED || gap.cause() == Cause.TRUNCATED);
     }
 
     private static List<Problem> problems(Application application, Stream<OffsetBreak> all) {
@@ -92,7 +99,9 @@ final class LossDiagnosis {
                     Kind.CHANGELOG_LOST,
                     records + " are missing from the store " + InternalTopics.store(application.name(), topic),
                     "of " + topic + " lost",
-                    reason() + " A store that is restored from it lacks their keys. " + Advice.RESET);
+                    reason()
+                            + " A store that is restored from it lacks their keys. Keep the local state of the instances, which may be the only copy. "
+                            + Advice.REBUILD);
         } else if (first.effect() == Effect.REPEATED) {
             return problem(
                     Kind.RECORDS_REPEATED,
@@ -100,7 +109,7 @@ final class LossDiagnosis {
                     "repeats",
                     reason()
                             + " Stores and outputs now count these records twice."
-                            + (application.membership().isPlainConsumer() ? "" : " " + Advice.RESET));
+                            + (TaskTime.hasStores(application) ? " " + Advice.REBUILD : ""));
         }
         OptionalLong kept = firstKept();
         return problem(
@@ -110,7 +119,7 @@ final class LossDiagnosis {
                 reason()
                         + (kept.isPresent()
                                 ? " The records from offset " + kept.getAsLong()
-                                        + " on still exist. Reset the offsets to read them, which also repeats all later records."
+                                        + " on still exist. Going back to them repeats all later records: see docs/problems.md#move-offsets."
                                 : " Produce them again if you need them."));
     }
 
@@ -152,7 +161,9 @@ final class LossDiagnosis {
                 + ". " + advice;
         return Problem.of(
                         kind,
-                        first.cause() == Cause.TRIMMED ? "start of " + first.topic() : first.topic(),
+                        isShorterChangelog(first)
+                                ? (first.cause() == Cause.TRIMMED ? "start of " : "end of ") + first.topic()
+                                : first.topic(),
                         title,
                         text,
                         latest.at())

@@ -29,6 +29,6 @@ public record Mention(String name, Optional<String> owner) {
 
     /** Returns whether a shell command may contain the name. Quoting changes names with special characters. */
     public boolean mayBeIn(String command) {
-        return command.contains(name) || !ShellCommand.quote(name).contains(name);
+        return command.contains(name) || !CommandForm.quote(name).contains(name);
     }
 }

@@ -136,8 +136,9 @@ final class PartitionCountDiagnosis {
                         topic,
                         (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        cause + " keys have moved to other tasks than their state. " + Advice.RESET,
+                        cause + " keys have moved to other tasks than their state. " + Advice.REBUILD,
                         since)
-                .inTopic(topic);
+                .inTopic(topic)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
     }
 }

@@ -288,9 +288,14 @@ public record Problem(
         return toBuilder().command(form.with(values)).build();
     }
 
+    /** Returns this problem with a line of commands, unless it is anything but a sequence of {@link ShellCommand}s. */
+    Problem withCommands(Optional<String> line) {
+        return toBuilder().command(line.flatMap(ShellCommand::rebuild)).build();
+    }
+
     /** Returns this problem without a command that Topoxy would not have written. Anyone may have stored it. */
     Problem withCheckedCommand() {
-        return toBuilder().command(command.flatMap(ShellCommand::rebuild)).build();
+        return withCommands(command);
     }
 
     /** Returns this problem with another sentence at the end of its text. */

@@ -1,135 +1,134 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * All commands that an operator is offered to paste into a POSIX shell. Their values come from clients, other proxies
- * and stores, so each is checked and quoted. Stored timelines contain these forms: do not change one, add another.
+ * All commands that an operator is offered to paste into a POSIX shell. A command reads, makes a topic keep more, or grants
+ * a right that its user needs. A fix that deletes, shortens, compacts, resets or makes writes fail belongs in the manual.
+ *
+ * <p>{@code PastedCommandsIT} does not compile without a case for each form. Stored timelines contain commands, so add a
+ * form to {@link #RETIRED} before you change it.
  */
 public enum ShellCommand {
     DESCRIBE_TOPIC("kafka-topics.sh", "--describe --topic {topic}"),
+    SHOW_END_OFFSETS("kafka-get-offsets.sh", "--topic {topic}"),
     DESCRIBE_PRODUCERS("kafka-transactions.sh", "describe-producers --topic {topic} --partition {number}"),
+    FIND_HANGING_COMMITS("kafka-transactions.sh", "find-hanging --topic __consumer_offsets"),
+    // Without a timeout, the consumer waits for ever if some of the offsets hold transaction markers.
     SHOW_RECORDS(
             "kafka-console-consumer.sh",
-            "--topic {topic} --partition {number} --offset {number} --max-messages {number}"
-                    + " --property print.offset=true --property print.key=true"),
+            "--topic {topic} --partition {number} --offset {number} --max-messages {number} --timeout-ms 15000"
+                    + " --formatter-property print.offset=true --formatter-property print.key=true"),
     SHOW_TIMESTAMPS(
             "kafka-console-consumer.sh",
-            "--topic {topic} --partition {number} --offset {number} --max-messages {number}"
-                    + " --property print.timestamp=true --property print.offset=true --property print.value=false"),
-    ALLOW_TOPIC("kafka-acls.sh", "--add --allow-principal {principal} --operation {operation} --topic {topic}"),
+            "--topic {topic} --partition {number} --offset {number} --max-messages {number} --timeout-ms 15000"
+                    + " --formatter-property print.timestamp=true --formatter-property print.offset=true"
+                    + " --formatter-property print.value=false"),
+    SHOW_OFFSETS("kafka-consumer-groups.sh", "--describe --group {name}"),
+    // With --describe, this tool only prints the offsets of running members.
+    SHOW_STREAMS_OFFSETS(
+            "kafka-streams-groups.sh",
+            "--dry-run --reset-offsets --to-current --all-input-topics --export --group {name}"),
+
+    KEEP_MORE("kafka-configs.sh", "--alter --entity-type topics --entity-name {topic} --add-config {retention}"),
+
+    ALLOW_TOPIC("kafka-acls.sh", "--add --allow-principal {principal} --operation {operation}... --topic {topic}..."),
     ALLOW_GROUP("kafka-acls.sh", "--add --allow-principal {principal} --operation Read --group {name}"),
+    // Never Delete, because the topics of others may have the same prefix.
     ALLOW_INTERNAL_TOPICS(
             "kafka-acls.sh",
-            "--add --allow-principal {principal} --operation Create --topic {name} --resource-pattern-type prefixed"),
+            "--add --allow-principal {principal} --operation Create --operation Read --operation Write"
+                    + " --topic {prefix} --resource-pattern-type prefixed"),
     ALLOW_TRANSACTIONS(
             "kafka-acls.sh",
             "--add --allow-principal {principal} --operation Write --transactional-id {name}"
-                    + " --resource-pattern-type prefixed"),
-    CONFIGURE_TOPIC("kafka-configs.sh", "--alter --entity-type topics --entity-name {topic} --add-config {settings}"),
-    SHOW_OFFSETS("kafka-consumer-groups.sh", "--describe --group {name}"),
-    SHOW_STREAMS_OFFSETS("kafka-streams-groups.sh", "--describe --offsets --group {name}");
-
-    /** These can destroy records. No stored problem has them, so a timeline that does is forged. */
-    private static final Set<ShellCommand> NEVER_STORED = Set.of(CONFIGURE_TOPIC);
+                    + " --resource-pattern-type prefixed");
 
     /** Stands for a principal that only the brokers know, such as {@code User:alice}. The shell expands it. */
     public static final String PRINCIPAL = "\"$PRINCIPAL\"";
 
-    /** The values that each placeholder accepts. None accepts {@code *}, which stands for everything in an ACL. */
-    private static final Map<String, Pattern> PLACEHOLDERS = Map.of(
-            "{topic}", Pattern.compile("[\\w.-]{1,249}"),
-            "{settings}", Pattern.compile("[a-z.]+=[\\w-]+(?:,[a-z.]+=[\\w-]+){0,9}"),
-            "{number}", Pattern.compile("\\d{1,19}"),
-            "{operation}", Pattern.compile("Read|Write|Create|Delete|Describe"),
-            "{principal}", Pattern.compile("User:(?!\\s*\\*\\s*$).*", Pattern.DOTALL),
-            "{name}", Pattern.compile("(?!\\s*\\*\\s*$).+", Pattern.DOTALL));
+    // The address and the login depend on who runs the command, and where.
+    private static final String SERVERS = "\"$BOOTSTRAP_SERVERS\"";
+    private static final String CONFIG = "\"${COMMAND_CONFIG:-/dev/null}\"";
+
+    private static final String SEPARATOR = ";";
 
     /** The page shows this much of a command, and nobody should copy more than they see. */
     private static final int MAX_CHARS = 2_000;
 
-    private static final Pattern PLAIN = Pattern.compile("[\\w.,:/@-][\\w.,:/@=-]*");
+    /** The forms that earlier releases have stored. */
+    private static final List<CommandForm> RETIRED = """
+            kafka-topics.sh %s --describe --topic {topic}
+            kafka-transactions.sh %s describe-producers --topic {topic} --partition {number}
+            kafka-console-consumer.sh %s --topic {topic} --partition {number} --offset {number} \
+            --max-messages {number} --property print.offset=true --property print.key=true
+            kafka-console-consumer.sh %s --topic {topic} --partition {number} --offset {number} \
+            --max-messages {number} --property print.timestamp=true --property print.offset=true \
+            --property print.value=false
+            kafka-acls.sh %s --add --allow-principal {principal} --operation {operation}... --topic {topic}
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Read --group {name}
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Create --topic {name} \
+            --resource-pattern-type prefixed
+            kafka-acls.sh %s --add --allow-principal {principal} --operation Write --transactional-id {name} \
+            --resource-pattern-type prefixed
+            """.lines()
+            .map(line -> new CommandForm(line.formatted("--bootstrap-server " + SERVERS)))
+            .toList();
 
-    /** Characters that a terminal would interpret or hide, even between quotes. */
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
-
-    /** One word of a command, with its quotes. */
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
-
-    private final String form;
+    private final String template;
 
     ShellCommand(String program, String arguments) {
-        // The address of the brokers depends on where the command runs. The shell expands it.
-        form = program + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" " + arguments;
+        template = program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments;
+    }
+
+    private CommandForm form() {
+        return new CommandForm(template);
     }
 
     /** Returns the command with one value for each placeholder, or empty if a value is not acceptable there. */
     public Optional<String> with(Object... values) {
-        Iterator<Object> remaining = List.of(values).iterator();
-        List<String> words = new ArrayList<>();
-        for (String word : words(form)) {
-            Pattern accepted = PLACEHOLDERS.get(word);
-            if (accepted == null) {
-                words.add(word);
-                continue;
-            }
-            String value = remaining.next().toString();
-            if (word.equals("{principal}") && value.equals(PRINCIPAL)) {
-                words.add(value);
-            } else if (accepted.matcher(value).matches()) {
-                words.add(quote(value));
-            } else {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(String.join(" ", words)).filter(command -> command.length() <= MAX_CHARS);
+        return form().with(List.of(values)).filter(command -> command.length() <= MAX_CHARS);
     }
 
-    /** Builds a command again from the values in a text that anyone may have written. Empty if that gives another text. */
+    /** Returns one line that runs commands in turn. It leaves out those that would make it too long. */
+    static Optional<String> sequence(Stream<Optional<String>> commands) {
+        return commands.flatMap(Optional::stream).reduce((line, next) -> {
+            String longer = String.join(" ", line, SEPARATOR, next);
+            return longer.length() <= MAX_CHARS ? longer : line;
+        });
+    }
+
+    /** Returns a line with an address and a file of client settings in the place of the shell's variables. */
+    public static String connecting(String line, String servers, Optional<String> commandConfig) {
+        Map<String, String> values = Map.of(
+                SERVERS,
+                CommandForm.quote(servers),
+                CONFIG,
+                commandConfig.map(CommandForm::quote).orElse(CONFIG));
+        return CommandForm.words(line).stream()
+                .map(word -> values.getOrDefault(word, word))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Builds a line again from the values in a text that anyone may have written. Empty if that gives another text. */
     public static Optional<String> rebuild(String text) {
         if (text.length() > MAX_CHARS) {
             return Optional.empty();
         }
-        List<String> words = words(text);
-        return Arrays.stream(values())
-                .filter(command -> !NEVER_STORED.contains(command))
-                .flatMap(command -> command.withValuesIn(words).stream())
-                .filter(text::equals)
-                .findFirst();
+        List<String> words = CommandForm.words(text);
+        return String.join(" ", words).equals(text) && areCommands(words) ? Optional.of(text) : Optional.empty();
     }
 
-    private Optional<String> withValuesIn(List<String> words) {
-        List<String> expected = words(form);
-        if (words.size() != expected.size()) {
-            return Optional.empty();
+    private static boolean areCommands(List<String> words) {
+        int end = words.indexOf(SEPARATOR);
+        if (end >= 0) {
+            return areCommands(words.subList(0, end)) && areCommands(words.subList(end + 1, words.size()));
         }
-        return with(IntStream.range(0, words.size())
-                .filter(i -> PLACEHOLDERS.containsKey(expected.get(i)))
-                .mapToObj(i -> unquote(words.get(i)))
-                .toArray());
-    }
-
-    private static List<String> words(String command) {
-        return WORD.matcher(command).results().map(MatchResult::group).toList();
-    }
-
-    /** Returns a value as one argument. */
-    static String quote(String value) {
-        return PLAIN.matcher(value).matches()
-                ? value
-                : "'" + INVISIBLE.matcher(value).replaceAll("?").replace("'", "'\\''") + "'";
-    }
-
-    private static String unquote(String word) {
-        return word.startsWith("'") ? word.substring(1, word.length() - 1).replace("'\\''", "'") : word;
+        return Stream.concat(Stream.of(values()).map(ShellCommand::form), RETIRED.stream())
+                .anyMatch(form -> form.matches(words));
     }
 }

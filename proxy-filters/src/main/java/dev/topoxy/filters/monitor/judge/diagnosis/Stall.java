@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
 
     private static final int MIN_SUSPECTS = 100;
+    private static final int MAX_ALTERNATIVES = 3;
 
     /** Returns the stall of an application, if records wait in a partition whose committed offset is current. */
     static Optional<Stall> of(Application application) {
@@ -37,11 +38,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                     List<PartitionOffsets> longest = waiting.stream()
                             .filter(partition -> since(partition, now).isBefore(since.plus(Application.INTERVAL)))
                             .toList();
-                    PartitionOffsets first = longest.get(0);
-                    double uncommitted = first.arrivingPerSecond().orElse(0)
-                            * application.offsets().commitInterval().toSeconds();
-                    return new Stall(
-                            longest, since, Math.min(backlog(first).records(), MIN_SUSPECTS + (long) uncommitted));
+                    return new Stall(longest, since, suspects(longest.get(0), application));
                 });
     }
 
@@ -78,14 +75,17 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
         List<String> others = partitions.stream().skip(1).map(Stall::position).toList();
         return others.isEmpty()
                 ? ""
-                : " It also stands at " + String.join("; ", others.subList(0, Math.min(3, others.size())))
-                        + (others.size() > 3
-                                ? "; and in " + HumanReadable.plural(others.size() - 3L, "more partition")
+                : " It also stands at "
+                        + String.join("; ", others.subList(0, Math.min(MAX_ALTERNATIVES, others.size())))
+                        + (others.size() > MAX_ALTERNATIVES
+                                ? "; and in "
+                                        + HumanReadable.plural(
+                                                others.size() - (long) MAX_ALTERNATIVES, "more partition")
                                 : "")
                         + ".";
     }
 
-    /** Returns a problem with the position, and with the command that shows the suspect records. */
+    /** Returns a problem with the position, and with commands that show the suspect records of each named partition. */
     Problem locate(Problem problem, Application application) {
         PartitionOffsets first = partitions.get(0);
         long offset = backlog(first).offset();
@@ -93,6 +93,15 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                 .inPartition(OptionalInt.of(first.partition()))
                 .atOffset(offset)
                 .inTask(application.taskOf(first.topic(), first.partition()))
-                .withCommand(ShellCommand.SHOW_RECORDS, first.topic(), first.partition(), offset, suspects);
+                .withCommands(ShellCommand.sequence(partitions.stream()
+                        .limit(1 + MAX_ALTERNATIVES)
+                        .map(each -> ShellCommand.SHOW_RECORDS.with(
+                                each.topic(), each.partition(), backlog(each).offset(), suspects(each, application)))));
+    }
+
+    private static long suspects(PartitionOffsets partition, Application application) {
+        double uncommitted = partition.arrivingPerSecond().orElse(0)
+                * application.offsets().commitInterval().toSeconds();
+        return Math.min(backlog(partition).records(), MIN_SUSPECTS + (long) uncommitted);
     }
 }

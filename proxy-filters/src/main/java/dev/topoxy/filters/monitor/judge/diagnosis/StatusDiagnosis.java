@@ -37,6 +37,11 @@ final class StatusDiagnosis {
         return status.succeededSince() ? Optional.empty() : new StatusDiagnosis(application, status).problem();
     }
 
+    /** Returns whether a status says that the application may not create its internal topics. */
+    static boolean deniesCreation(Failure status) {
+        return UNAUTHORIZED.matcher(status.message()).find();
+    }
+
     private Optional<Problem> problem() {
         return switch (status.error()) {
             case "MISSING_SOURCE_TOPICS" -> missingSource();
@@ -122,11 +127,8 @@ final class StatusDiagnosis {
                     Kind.ACCESS_DENIED,
                     user.subject() + " may not create " + (topics.size() == 1 ? "topic " : "topics ")
                             + HumanReadable.names(topics),
-                    "No task runs until the internal topics exist. Allow the operation Create on the topics that start"
-                            + " with "
-                            + application.name() + "-.");
-            return Optional.of(
-                    ErrorText.allowingInternalTopics(problem.inTopic(topics.get(0)), user, application.name()));
+                    "No task runs until the internal topics exist. Allow the application to create, read and write them.");
+            return Optional.of(problem.inTopic(topics.get(0)));
         }
         // Every first start has this status for a moment.
         boolean failed = status.message().contains("Creation failed");

@@ -24,13 +24,23 @@ final class StreamTimeDiagnosis {
                 .filter(each -> each.time().jumpAhead(now).isPresent())
                 .sorted(Comparator.comparing(each -> application.isInternal(each.topic())))
                 .toList();
-        List<TaskTime> tasks = ahead.isEmpty() ? List.of() : TaskTime.all(application);
+        List<TaskTime> tasks = ahead.isEmpty() || isStateless(application) ? List.of() : TaskTime.all(application);
         return ahead.stream()
                 .flatMap(partition -> tasks.stream()
                         .filter(task -> task.partitions().contains(partition.name()))
                         .map(task -> problem(application, partition, task, ahead)))
                 .limit(1)
                 .toList();
+    }
+
+    /** Without stores, there are no windows or joins that could drop a record. */
+    private static boolean isStateless(Application application) {
+        return !TaskTime.hasStores(application)
+                && application
+                        .topology()
+                        .topology()
+                        .filter(known -> known.stores(application.name()).isEmpty())
+                        .isPresent();
     }
 
     private static String place(Jump jump) {
@@ -50,7 +60,8 @@ final class StreamTimeDiagnosis {
                                 + LagDiagnosis.others(all)
                                 + ". Until the clock catches up, windows and joins drop other records as late, unless"
                                 + " their grace period is longer. A restart does not help. Fix the producer, or correct"
-                                + " such timestamps in a TimestampExtractor.",
+                                + " such timestamps in a TimestampExtractor. If you cannot wait for the clock, see"
+                                + " docs/problems.md#rebuild-the-state, which repeats all output.",
                         jump.at())
                 .inTopic(partition.topic())
                 .inPartition(OptionalInt.of(partition.partition()))

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class TopologyDiagnosis {
 
     private static final String NAME_OPERATORS =
-            " Names that you set with `Materialized.as`, `Grouped.as` or `StoreJoined` never shift.";
+            " Names that you set with `Materialized.as`, `Grouped.as` or `StreamJoined` never shift.";
 
     private TopologyDiagnosis() {}
 
@@ -58,7 +58,8 @@ final class TopologyDiagnosis {
                 + "The leader assigns the tasks of its own topology, so the other members fail or process the wrong"
                 + " topics. "
                 + (shareInput
-                        ? "If they are versions of one application, finish the deployment or roll it back. "
+                        ? "If they are versions of one application, roll back, unless you know that the new one keeps"
+                                + " the names of its stores. A store whose generated name has shifted starts empty. "
                                 + Advice.SHARED_ID
                         : "They have no input in common, so two applications share one `application.id`, unless"
                                 + " a new version has replaced all inputs. Give each its own id.");
@@ -114,7 +115,7 @@ final class TopologyDiagnosis {
         String text = what + "The old state is still in "
                 + quoted(left.stream().map(store -> InternalTopics.changelog(applicationId, store)))
                 + ". To get it back, deploy the previous version, or give each store its old name. What was processed"
-                + " since then is missing in it, unless you reset the offsets."
+                + " since then is missing in it."
                 + (stores.renamed().isEmpty() ? "" : NAME_OPERATORS);
         return Optional.of(problem("the state of " + HumanReadable.plural(left.size(), "store"), text, since));
     }

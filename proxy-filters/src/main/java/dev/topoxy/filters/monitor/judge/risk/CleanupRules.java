@@ -1,14 +1,17 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
+import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
 import dev.topoxy.filters.monitor.observe.offset.LogSettings;
 import dev.topoxy.filters.monitor.observe.offset.RequestedTopics;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Finds topics whose cleanup policy does not fit their purpose. Kafka Streams only sets it when it creates a topic. */
@@ -27,7 +30,9 @@ final class CleanupRules {
     /** What Kafka Streams adds to the retention of a window store by default. */
     private static final Duration ADDITIONAL_RETENTION = Duration.ofDays(1);
 
-    private static final String UNLIMITED = "retention.ms=-1,retention.bytes=-1";
+    private static final String COMPACTION =
+            "Compaction saves that space, but deletes older values for good, and rejects"
+                    + " records without a key: see docs/risks.md#compact-a-topic.";
     private static final String NOT_NOTICED =
             " Running instances keep their local state, so the loss shows after the next restore, without an error.";
 
@@ -36,12 +41,22 @@ final class CleanupRules {
             "These changelogs delete old records, which is only right for window stores. Topoxy does not know the kind of store.");
 
     private final Inspection inspection;
+    private final Set<String> losingWhenTrimmed = new HashSet<>();
 
     private CleanupRules(Inspection inspection) {
         this.inspection = inspection;
     }
 
     static void apply(Inspection inspection) {
+        applied(inspection);
+    }
+
+    /** Returns whether a store needs the records that the broker has removed from the start of its changelog. */
+    static boolean losesWhenTrimmed(Inspection inspection, String changelog) {
+        return applied(inspection).losingWhenTrimmed.contains(changelog);
+    }
+
+    private static CleanupRules applied(Inspection inspection) {
         CleanupRules rules = new CleanupRules(inspection);
         TopicRoles roles = inspection.roles();
         Map<String, CleanupPolicy> requested = inspection
@@ -65,6 +80,7 @@ final class CleanupRules {
                     .settings(topic, Kind.REPARTITION_COMPACTED, Kind.REPARTITION_EXPIRES)
                     .ifPresent(settings -> rules.repartitionTopic(topic, settings.cleanup()));
         }
+        return rules;
     }
 
     /**
@@ -92,7 +108,9 @@ final class CleanupRules {
                             "The broker deletes its records " + RiskText.limits(actual)
                                     + ", even the last one of a key. The store"
                                     + " loses the keys that have not changed since." + NOT_NOTICED)
-                    .fixedBy(UNLIMITED, List.of(topic)));
+                    .fixedBy(unlimited(actual), topic)
+                    .adding(COMPACTION));
+            losingWhenTrimmed.add(topic);
         } else if (requested.isPresent()
                 ? keepsLess(actual, requested.get())
                 : actual.retentionBytes().isPresent()) {
@@ -108,30 +126,41 @@ final class CleanupRules {
     private static boolean keepsLess(CleanupPolicy actual, CleanupPolicy requested) {
         return actual.retentionBytes().orElse(Long.MAX_VALUE)
                         < requested.retentionBytes().orElse(Long.MAX_VALUE)
-                || actual.retention()
-                        .filter(kept -> requested.retention().stream().allMatch(asked -> kept.compareTo(asked) < 0))
-                        .isPresent();
+                || expiresSooner(actual, requested);
+    }
+
+    private static boolean expiresSooner(CleanupPolicy actual, CleanupPolicy requested) {
+        return actual.retention()
+                .filter(kept -> requested.retention().stream().allMatch(asked -> kept.compareTo(asked) < 0))
+                .isPresent();
     }
 
     private void changelogExpires(String topic, CleanupPolicy actual, Optional<CleanupPolicy> requested) {
         Optional<Duration> window = requested.flatMap(CleanupPolicy::retention);
-        String need = window.map(
-                        time -> "The store has asked for " + RiskText.duration(time) + ", and loses its older windows.")
-                .orElse(
-                        requested.isPresent()
-                                ? "The store needs the last record of each key for ever, and loses the keys that have not changed since."
-                                : "The store loses its oldest entries when it outgrows that size.");
-        String fix = window.flatMap(asked -> actual.retention().filter(kept -> kept.compareTo(asked) < 0))
-                .map(tooShort -> "retention.ms=" + window.orElseThrow().toMillis() + ",retention.bytes=-1")
-                .orElse(requested.isPresent() && window.isEmpty() ? UNLIMITED : "retention.bytes=-1");
+        boolean byAge = requested.filter(asked -> expiresSooner(actual, asked)).isPresent();
+        String need = byAge
+                ? window.map(time ->
+                                "The store has asked for " + RiskText.duration(time) + ", and loses its older windows.")
+                        .orElse(
+                                "The store needs the last record of each key for ever, and loses the keys that have not changed since.")
+                : "The store loses its oldest entries when it outgrows that size.";
+        LongerRetention anySize = LongerRetention.than(actual).anySize();
+        LongerRetention fix = window.map(anySize::atLeast).orElse(requested.isPresent() ? unlimited(actual) : anySize);
+        // If windows expire in time anyway, a later start of the log does not show that the size was reached.
+        if (byAge || actual.retention().isEmpty()) {
+            losingWhenTrimmed.add(topic);
+        }
         inspection.found(Risk.of(
                         Kind.CHANGELOG_EXPIRES,
-                        "Changelog " + topic + " keeps less than its store",
+                        "Changelog " + topic + (byAge ? " keeps less than its store" : " is limited in size"),
                         "The broker deletes its records " + RiskText.limits(actual) + ". " + need + NOT_NOTICED)
-                .fixedBy(fix, List.of(topic)));
+                .fixedBy(fix, topic));
     }
 
-    /** Compaction would take records from the other readers of a topic, so the command does not turn it on. */
+    private static LongerRetention unlimited(CleanupPolicy actual) {
+        return LongerRetention.than(actual).anyAge().anySize();
+    }
+
     private void tableInput(String topic, CleanupPolicy actual) {
         if (actual.deletes()) {
             inspection.found(Risk.of(
@@ -139,9 +168,8 @@ final class CleanupRules {
                             "The only copy of a table expires in " + topic,
                             "The table has no changelog, and is restored from this topic. The broker deletes its records "
                                     + RiskText.limits(actual)
-                                    + ", so the table loses the keys that have not changed since." + NOT_NOTICED
-                                    + " Keep all records, or set cleanup.policy=compact if no reader needs older values.")
-                    .fixedBy(UNLIMITED, List.of(topic)));
+                                    + ", so the table loses the keys that have not changed since." + NOT_NOTICED)
+                    .fixedBy(unlimited(actual), topic));
         }
     }
 
@@ -152,7 +180,7 @@ final class CleanupRules {
                             "Repartition topic " + topic + " is compacted",
                             "Whenever the application is behind, the broker may keep only the last of the unread records with the same"
                                     + " key. The others are never processed, and no error shows it.")
-                    .fixedBy("cleanup.policy=delete," + UNLIMITED, List.of(topic)));
+                    .fixedBy(LongerRetention.than(actual).everyRecord(), topic));
         } else if (actual.retention().isPresent() || actual.retentionBytes().orElse(Long.MAX_VALUE) < AMPLE_BYTES) {
             inspection.found(Risk.of(
                             Kind.REPARTITION_EXPIRES,
@@ -161,7 +189,7 @@ final class CleanupRules {
                                     + ", even if they are unread. Records keep their"
                                     + " timestamps, so those of a replay can vanish as soon as they are written. Kafka Streams"
                                     + " deletes processed records itself.")
-                    .fixedBy(UNLIMITED, List.of(topic)));
+                    .fixedBy(unlimited(actual), topic));
         }
     }
 }

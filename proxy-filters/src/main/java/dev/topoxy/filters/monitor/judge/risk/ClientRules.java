@@ -65,11 +65,7 @@ final class ClientRules {
                                 + " DEBUG." + RiskText.forEach(topics))
                 .in(topics);
         return isDenied(failure) && !user.usesIam()
-                ? risk.withCommand(
-                        ShellCommand.ALLOW_TOPIC,
-                        user.name().map("User:"::concat).orElse(ShellCommand.PRINCIPAL),
-                        "Delete",
-                        topics.get(0))
+                ? risk.withCommand(ShellCommand.ALLOW_TOPIC, user.principal(), "Delete", topics.get(0))
                 : risk.withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
 }

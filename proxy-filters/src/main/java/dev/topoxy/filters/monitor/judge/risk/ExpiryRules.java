@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
+import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
@@ -40,10 +41,14 @@ final class ExpiryRules {
                         .map(LogSettings::cleanup)
                         .flatMap(policy -> policy.retention()
                                 .flatMap(time -> byAge(inspection, topic, unread, time))
+                                .map(risk -> risk.fixedBy(
+                                        LongerRetention.than(policy).anyAge(), topic))
                                 .or(() -> policy.retentionBytes().stream()
                                         .boxed()
                                         .findFirst()
-                                        .flatMap(size -> bySize(inspection, topic, unread, size))))
+                                        .flatMap(size -> bySize(inspection, topic, unread, size))
+                                        .map(risk -> risk.fixedBy(
+                                                LongerRetention.than(policy).anySize(), topic))))
                         .ifPresent(inspection::found));
     }
 
@@ -65,8 +70,7 @@ final class ExpiryRules {
                         .map(each ->
                                 new Expiring(waiting, each.before() - waiting.from(), Optional.of(each.expiry()))));
         return first(expiring)
-                .map(found -> risk(found, now, "The topic keeps records for " + RiskText.duration(retention) + ".")
-                        .fixedBy("retention.ms=-1", List.of(topic)));
+                .map(found -> risk(found, now, "The topic keeps records for " + RiskText.duration(retention) + "."));
     }
 
     private static Optional<Risk> bySize(Inspection inspection, String topic, List<UnreadRecords> unread, long limit) {
@@ -89,9 +93,8 @@ final class ExpiryRules {
                                 .isEmpty())
                         .map(waiting -> new Expiring(
                                 waiting, waiting.end() - waiting.from(), whenFull(waiting, limit / bytes, now)))))
-                .map(found -> risk(
-                                found, now, "The topic keeps " + RiskText.bytes((double) limit) + " in each partition.")
-                        .fixedBy("retention.bytes=-1", List.of(topic)));
+                .map(found ->
+                        risk(found, now, "The topic keeps " + RiskText.bytes((double) limit) + " in each partition."));
     }
 
     /** Returns when the unread records will fill a partition, if they grow. */
@@ -188,7 +191,7 @@ final class ExpiryRules {
                                         : "")
                                 + " After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
                                 + " on top of the state that it has kept. Start it in time, raise offsets.retention.minutes on the brokers, or"
-                                + " save the offsets.")
+                                + " save the offsets. The command only prints them.")
                 .by(deadline)
                 .withCommand(
                         inspection.hasStreamsProtocol() ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS,

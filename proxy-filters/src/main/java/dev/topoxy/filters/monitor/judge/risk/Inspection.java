@@ -81,7 +81,7 @@ final class Inspection {
     }
 
     void found(Risk risk) {
-        risks.add(risk);
+        risks.add(risk.goingByName(roles.onlyByName()::contains));
     }
 
     /** Returns a fact that some kinds of risks depend on. If it is unknown, they are listed as not checked. */

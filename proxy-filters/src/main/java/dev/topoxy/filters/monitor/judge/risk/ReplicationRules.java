@@ -94,7 +94,7 @@ final class ReplicationRules {
                         Kind.SINGLE_REPLICA,
                         "Only one replica of " + RiskText.topics(topics),
                         "When a broker loses its disk, all records of its partitions are gone." + EFFECT
-                                + " Add replicas with kafka-reassign-partitions.sh, and set replication.factor=3 in the application for"
+                                + " Add replicas by reassigning its partitions, and set replication.factor=3 in the application for"
                                 + " future topics." + RiskText.forEach(topics))
                 .in(topics)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
@@ -107,8 +107,8 @@ final class ReplicationRules {
                         "While its followers are down or behind, a leader acknowledges records that only it has. They are gone if it"
                                 + " then loses its disk." + EFFECT
                                 + (replicas < MIN_BROKERS
-                                        ? " Make sure of three replicas first, or writes fail whenever a broker restarts."
-                                        : "")
+                                        ? " Make sure of three replicas before you raise it, or writes fail whenever a broker restarts."
+                                        : " Set it to 2 if the command shows three replicas in sync. Writes then fail while two are down.")
                                 + RiskText.forEach(topics))
                 .in(topics)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
@@ -119,8 +119,11 @@ final class ReplicationRules {
                         Kind.UNCLEAN_ELECTION,
                         "Unclean leader elections are allowed for " + RiskText.topics(topics),
                         "When the last replica that is in sync fails, one that is behind becomes the leader, and drops the records that"
-                                + " it lacks." + EFFECT + RiskText.forEach(topics))
-                .fixedBy("unclean.leader.election.enable=false", topics);
+                                + " it lacks." + EFFECT
+                                + " With unclean.leader.election.enable=false, the partition is offline instead, until that replica returns."
+                                + RiskText.forEach(topics))
+                .in(topics)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topics.get(0));
     }
 
     private static Risk weakAcks(ClientSettings.Acks acks) {

@@ -1,11 +1,13 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
+import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Harm that has not begun, described for the operator of an application. Texts contain names that clients chose.
@@ -87,8 +89,22 @@ public record Risk(
         return new Risk(kind, title, text, topics, deadline, form.with(values));
     }
 
-    /** Returns this risk with the topics that it concerns, and the command that changes the settings of the first. */
-    Risk fixedBy(String settings, List<String> names) {
-        return in(names).withCommand(ShellCommand.CONFIGURE_TOPIC, Collections.min(names), settings);
+    /** Returns this risk with another sentence at the end of its text. */
+    Risk adding(String sentence) {
+        return new Risk(kind, title, text + " " + sentence, topics, deadline, command);
+    }
+
+    /** Returns this risk with a warning if nothing but their names links some of its topics to the application. */
+    Risk goingByName(Predicate<String> isUnproven) {
+        List<String> unproven = topics.stream().filter(isUnproven).toList();
+        return unproven.isEmpty()
+                ? this
+                : adding("Topoxy goes by the name of " + HumanReadable.names(unproven)
+                        + ", which may belong to somebody else.");
+    }
+
+    /** Returns this risk with its topic, the command that makes it keep more, and what that costs. */
+    Risk fixedBy(LongerRetention change, String topic) {
+        return in(List.of(topic)).adding(change.explanation()).withCommand(ShellCommand.KEEP_MORE, topic, change);
     }
 }

@@ -5,6 +5,8 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.OffsetBreak;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
@@ -12,7 +14,9 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +119,26 @@ public final class RiskChecks implements AutoCloseable {
     /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
     public RiskReport report(Application application) {
         return RiskRules.apply(application, clients.apply(application.name()), facts);
+    }
+
+    /** Returns whether a changelog that starts later or ends earlier than it did lacks records that its store needs. */
+    public boolean provesLoss(Application application, OffsetBreak gap) {
+        ClientSettings settings = clients.apply(application.name());
+        if (gap.cause() == OffsetBreak.Cause.TRIMMED) {
+            return CleanupRules.losesWhenTrimmed(new Inspection(application, settings, facts), gap.topic());
+        }
+        // With acks=1, the end that clients see stays behind acknowledged writes while a follower is slow.
+        return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
+    }
+
+    /** Returns the shortest known time for which an input of an application keeps its records. */
+    public Optional<Duration> inputRetention(Application application) {
+        return application.offsets().partitions().stream()
+                .map(PartitionOffsets::topic)
+                .distinct()
+                .flatMap(topic -> facts.settings(topic).value().stream())
+                .flatMap(settings -> settings.cleanup().retention().stream())
+                .min(Comparator.naturalOrder());
     }
 
     @Override

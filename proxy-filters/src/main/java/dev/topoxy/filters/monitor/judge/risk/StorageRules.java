@@ -9,10 +9,12 @@ import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,9 +24,15 @@ final class StorageRules {
     /** Few instances restore faster, so an estimate with it is rather too low than too high. */
     private static final double ASSUMED_BYTES_PER_SECOND = 50e6;
 
-    /** What follows the application id and a hyphen, if it cannot be the rest of a longer id. */
-    private static final Pattern UNAMBIGUOUS =
-            Pattern.compile("(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*|[^-]+-(?:changelog|repartition)");
+    /** What follows the application id and a hyphen in a name that Kafka Streams has generated. */
+    private static final Pattern GENERATED = Pattern.compile("(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*");
+
+    /** What follows them in any other name, if it cannot be the rest of a longer id. */
+    private static final Pattern NAMED = Pattern.compile("[^-]+-(?:changelog|repartition)");
+
+    private static final Fact.Why ONLY_NAMED_ALIKE = Fact.Why.of(
+            NotChecked.Cause.UNCERTAIN,
+            "Only their names suggest that an earlier version has left these topics. They may be outputs, or belong to others.");
 
     private StorageRules() {}
 
@@ -89,11 +97,21 @@ final class StorageRules {
             return;
         }
         String name = inspection.application().name();
-        List<String> unused =
-                inspection.need(inspection.facts().topicsWithPrefix(name), Kind.UNUSED_TOPICS).orElse(Set.of()).stream()
-                        .filter(topic -> isOwn(inspection.application(), topic) && isUnused(inspection, topic))
-                        .sorted()
-                        .toList();
+        List<String> unused = new ArrayList<>();
+        for (String topic : new TreeSet<>(inspection
+                .need(inspection.facts().topicsWithPrefix(name), Kind.UNUSED_TOPICS)
+                .orElse(Set.of()))) {
+            if (!isUnused(inspection, topic)) {
+                continue;
+            }
+            String suffix = topic.substring(name.length() + 1);
+            if (wasInTopology(inspection.application(), topic)
+                    || GENERATED.matcher(suffix).matches()) {
+                unused.add(topic);
+            } else if (NAMED.matcher(suffix).matches()) {
+                inspection.omit(ONLY_NAMED_ALIKE, List.of(topic), Kind.UNUSED_TOPICS);
+            }
+        }
         if (unused.isEmpty()) {
             return;
         }
@@ -109,22 +127,21 @@ final class StorageRules {
                         Kind.UNUSED_TOPICS,
                         "The running version does not use " + RiskText.topics(unused),
                         "Kafka Streams never deletes the internal topics of earlier versions. They take " + size
-                                + ". This goes by the name: others may use them." + RiskText.forEach(unused))
-                .in(unused);
-        inspection.found(risk.withCommand(ShellCommand.DESCRIBE_TOPIC, unused.get(0)));
+                                + ". They may hold the only copy of the old state, which a rollback needs. Run the command twice to see"
+                                + " whether anybody still writes, and see docs/risks.md#delete-a-topic."
+                                + RiskText.forEach(unused))
+                .in(unused)
+                .withCommand(ShellCommand.SHOW_END_OFFSETS, unused.get(0));
+        inspection.found(risk.goingByName(topic -> !wasInTopology(inspection.application(), topic)));
     }
 
-    /** {@code orders-eu-counts-changelog} may belong to {@code orders-eu}, even if no such group exists now. */
-    private static boolean isOwn(Application application, String topic) {
-        return UNAMBIGUOUS
-                        .matcher(topic.substring(application.name().length() + 1))
-                        .matches()
-                || application
-                        .topology()
-                        .replaced()
-                        .filter(earlier -> earlier.changelogs().contains(topic)
-                                || earlier.repartitionTopics().contains(topic))
-                        .isPresent();
+    private static boolean wasInTopology(Application application, String topic) {
+        return application
+                .topology()
+                .replaced()
+                .filter(earlier -> earlier.changelogs().contains(topic)
+                        || earlier.repartitionTopics().contains(topic))
+                .isPresent();
     }
 
     private static boolean isUnused(Inspection inspection, String topic) {
@@ -139,7 +156,8 @@ final class StorageRules {
                 || application
                         .topology()
                         .topology()
-                        .filter(known -> Stream.of(known.inputs(), known.changelogs(), known.repartitionTopics())
+                        .filter(known -> Stream.of(
+                                        known.inputs(), known.outputs(), known.changelogs(), known.repartitionTopics())
                                 .anyMatch(names -> names.contains(topic)))
                         .isPresent()
                 || application

@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.internals.Topic;
  * What the topics of an application are for. All names are valid.
  *
  * @param tableInputs topics that are no changelogs, and from which a table is restored
+ * @param onlyByName the changelogs that neither the topology nor the traffic of the application shows
  * @param complete whether the running version has no other changelogs
  */
 record TopicRoles(
@@ -28,6 +30,7 @@ record TopicRoles(
         SortedSet<String> repartitionTopics,
         SortedSet<String> tableInputs,
         SortedSet<String> outputs,
+        Set<String> onlyByName,
         boolean complete) {
 
     /**
@@ -67,11 +70,15 @@ record TopicRoles(
         Stream<String> restored = Stream.of(
                         changelogs, use.topics(TopicUse.Kind.RESTORED), use.topics(TopicUse.Kind.READ_GLOBALLY))
                 .flatMap(Collection::stream);
+        Set<String> proven = new HashSet<>(allChangelogs.orElse(List.of()));
+        application.topology().topology().ifPresent(known -> proven.addAll(known.changelogs()));
+        use.uses().forEach(each -> proven.add(each.topic()));
         return new TopicRoles(
                 valid(changelogs.stream().filter(topic -> InternalTopics.isChangelog(name, topic))),
                 valid(repartitionTopics.stream()),
                 valid(restored.filter(topic -> !application.isInternal(topic))),
                 valid(use.topics(TopicUse.Kind.WRITTEN).stream().filter(topic -> !application.isInternal(topic))),
+                valid(changelogs.stream().filter(topic -> !proven.contains(topic))),
                 allChangelogs.isPresent());
     }
 

@@ -151,7 +151,8 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
                 + HumanReadable.names(tasks.stream().map(TaskTime::task).toList());
     }
 
-    private static boolean hasStores(Application application) {
+    /** Returns whether the metrics or the topics of an application show a store. */
+    public static boolean hasStores(Application application) {
         return !application.metrics().stores().isEmpty()
                 || application
                         .discovered()

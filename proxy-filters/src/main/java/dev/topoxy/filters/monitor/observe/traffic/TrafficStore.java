@@ -27,7 +27,7 @@ final class TrafficStore {
 
     private static final int MAX_FAILURES = 50;
     private static final int MAX_STRANGER_TOPICS = 20;
-    private static final int MAX_STRANGER_FAILURES = 10;
+    private static final int MAX_STRANGER_FAILURES = 30;
     private static final int MAX_REJECTED_CLIENTS = 20;
 
     private static final Duration GROUP_EXPIRY = Duration.ofDays(7);
@@ -188,26 +188,47 @@ final class TrafficStore {
 
     /** Returns the strangers that brokers keep out, latest first. One that restarts with new process ids is listed once. */
     List<RejectedClient> rejectedClients(TopicNames names) {
-        List<RejectedClient> all = new ArrayList<>();
+        List<Rejection> all = new ArrayList<>();
         for (Map.Entry<Attribution.Key, GroupTraffic> stranger : strangers.entries()) {
             Attribution.Key key = stranger.getKey();
             ClientName name = ClientName.of(key.streams() ? ClientRole.CONSUMER : ClientRole.OTHER, key.name());
             stranger.getValue().failures().stream()
                     .filter(failure -> Refusals.keepsOut(failure) && !failure.succeededSince())
                     .filter(failure -> !hasGotIn(name, failure) && !isHarmless(name, failure, names))
-                    .forEach(failure -> all.add(new RejectedClient(key.name(), failure)));
+                    .forEach(failure -> all.add(new Rejection(name, failure)));
         }
-        all.sort(Comparator.comparing((RejectedClient each) -> each.failure().last())
-                .reversed());
-        Set<List<String>> listed = new HashSet<>();
-        return all.stream()
-                .filter(each -> listed.add(List.of(
-                        ClientName.of(each.clientId()).stem(),
-                        each.failure().source().user(),
-                        each.failure().source().address(),
-                        each.failure().error(),
-                        each.failure().topic())))
-                .limit(MAX_REJECTED_CLIENTS)
+        all.sort(Comparator.comparing((Rejection each) -> each.failure.last()).reversed());
+        Set<List<?>> listed = new HashSet<>();
+        List<Rejection> distinct = all.stream()
+                .filter(each -> listed.add(List.of(each.client(), each.failure.error(), each.failure.topic())))
                 .toList();
+        return distinct.stream()
+                .limit(MAX_REJECTED_CLIENTS)
+                .map(each -> each.among(distinct))
+                .toList();
+    }
+
+    private record Rejection(ClientName name, Failure failure) {
+
+        /** Returns what stays the same when the client restarts. */
+        List<String> client() {
+            return List.of(
+                    name.stem(), failure.source().user(), failure.source().address());
+        }
+
+        RejectedClient among(List<Rejection> latestFirst) {
+            List<Failure> own = latestFirst.stream()
+                    .filter(other -> other.client().equals(client()))
+                    .map(Rejection::failure)
+                    .toList();
+            // By default, the client id starts with the application id.
+            Optional<String> id = own.stream()
+                    .filter(each -> each.operation().namesGroup())
+                    .map(each -> each.target().id())
+                    .findFirst()
+                    .or(() -> name.isUnique() ? Optional.of(name.stem()) : Optional.empty());
+            boolean leads = name.isStreams() && own.get(0).equals(failure);
+            return new RejectedClient(name.process(), failure, leads ? id : Optional.empty(), own);
+        }
     }
 }

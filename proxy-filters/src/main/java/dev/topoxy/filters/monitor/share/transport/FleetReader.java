@@ -177,7 +177,7 @@ final class FleetReader implements Reader {
             hasAdvised = true;
             log.info(
                     "Topic {} has one partition, so this sidecar fetches the messages of all applications. To avoid"
-                            + " that, add partitions with kafka-topics.sh --alter --partitions {}.",
+                            + " that, raise its number of partitions to {}.",
                     topic,
                     TopicSettings.PARTITIONS_FOR_SIDECARS);
         }

@@ -46,10 +46,7 @@ class RestartDiagnosisTest {
         assertThat(leading().title())
                 .isEqualTo("Restarted 3 times without getting past offset 939 of payments, partition 0");
         assertThat(leading().offset()).hasValue(939);
-        assertThat(leading().command())
-                .contains("kafka-console-consumer.sh --bootstrap-server \"$BOOTSTRAP_SERVERS\" --topic payments"
-                        + " --partition 0 --offset 939 --max-messages 100 --property print.offset=true --property"
-                        + " print.key=true");
+        assertThat(leading().command()).isPresent().isEqualTo(ShellCommand.SHOW_RECORDS.with("payments", 0, 939, 100));
     }
 
     @Test

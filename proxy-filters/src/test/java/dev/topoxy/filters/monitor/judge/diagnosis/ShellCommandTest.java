@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ class ShellCommandTest {
     @Test
     void a_shell_reads_each_word_as_it_was() throws Exception {
         List<String> words = hostileWords();
-        String quoted = words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
+        String quoted = words.stream().map(CommandForm::quote).collect(Collectors.joining(" "));
 
         // The shell only echoes them, and finds no program if the quotes are wrong.
         ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", "printf '%s\\n' " + quoted);
@@ -42,7 +43,7 @@ class ShellCommandTest {
 
     @Test
     void control_characters_cannot_reach_a_terminal() {
-        assertThat(ShellCommand.quote("a\nb\u001b[2J")).isEqualTo("'a?b?[2J'");
+        assertThat(CommandForm.quote("a\nb\u001b[2J")).isEqualTo("'a?b?[2J'");
     }
 
     @Test
@@ -53,6 +54,41 @@ class ShellCommandTest {
 
             assertThat(ShellCommand.rebuild(command)).contains(command);
         }
+    }
+
+    @Test
+    void a_line_is_only_rebuilt_if_all_of_its_commands_are() {
+        String line = ShellCommand.sequence(Stream.of(
+                        ShellCommand.ALLOW_GROUP.with("User:shop", "a ; b"),
+                        ShellCommand.ALLOW_TOPIC.with("User:shop", List.of("Read", "Write"), List.of("a", "b"))))
+                .orElseThrow();
+
+        assertThat(line).endsWith("--operation Read --operation Write --topic a --topic b");
+        assertThat(ShellCommand.rebuild(line)).contains(line);
+        assertThat(List.of(" ; reboot", " ;", " --topic '*'", " --topic", " --remove", "'"))
+                .allSatisfy(
+                        more -> assertThat(ShellCommand.rebuild(line + more)).isEmpty());
+    }
+
+    @Test
+    void a_stored_command_can_only_lift_the_limits_of_a_topic() {
+        String command =
+                ShellCommand.KEEP_MORE.with("orders", "retention.ms=-1").orElseThrow();
+
+        assertThat(ShellCommand.rebuild(command)).contains(command);
+        assertThat(List.of("retention.ms=1", "cleanup.policy=compact", "retention.ms=-1,min.insync.replicas=2"))
+                .allSatisfy(other -> assertThat(ShellCommand.rebuild(command.replace("retention.ms=-1", other)))
+                        .isEmpty());
+    }
+
+    @Test
+    void a_known_address_and_login_replace_the_variables_and_no_name() {
+        String command =
+                ShellCommand.SHOW_OFFSETS.with("a \"$BOOTSTRAP_SERVERS\" b").orElseThrow();
+
+        assertThat(ShellCommand.connecting(command, "kafka:9093", Optional.of("/my login")))
+                .isEqualTo("kafka-consumer-groups.sh --bootstrap-server kafka:9093 --command-config '/my login'"
+                        + " --describe --group 'a \"$BOOTSTRAP_SERVERS\" b'");
     }
 
     @Test

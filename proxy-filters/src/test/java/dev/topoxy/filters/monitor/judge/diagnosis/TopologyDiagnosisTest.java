@@ -95,7 +95,7 @@ class TopologyDiagnosisTest {
                 .orElseThrow();
 
         assertThat(problem.text()).startsWith("Only 1 thread of host-b reads `more`. The leader");
-        assertThat(problem.text()).contains("finish the deployment", "If they are different applications");
+        assertThat(problem.text()).contains("roll back", "starts empty", "If they are different applications");
         assertThat(problem.member()).contains("b1");
     }
 

@@ -15,8 +15,10 @@ import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.judge.risk.StubbedTopics.Batch;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Norm;
+import dev.topoxy.filters.monitor.model.application.OffsetBreak;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
@@ -380,7 +382,7 @@ class RiskChecksTest {
     }
 
     @Test
-    void topics_that_may_belong_to_a_longer_id_are_never_called_unused() {
+    void topics_that_may_belong_to_others_are_never_called_unused() {
         String generated = "shop-KSTREAM-AGGREGATE-STATE-STORE-0000000003-repartition";
         List.of(
                         COUNTS,
@@ -392,22 +394,72 @@ class RiskChecksTest {
                         "shop-out")
                 .forEach(topic -> brokers.configs.put(topic, config("cleanup.policy=compact")));
 
-        assertThat(report(classic("shop", COUNTS)).risks())
-                .flatExtracting(Risk::topics)
-                .containsExactly(generated, "shop-old-changelog");
+        RiskReport report = report(classic("shop", COUNTS));
+
+        assertThat(report.risks()).singleElement().satisfies(risk -> {
+            assertThat(risk.topics()).containsExactly(generated);
+            assertThat(risk.text()).contains("goes by the name", "only copy");
+            assertThat(risk.command()).isEqualTo(ShellCommand.SHOW_END_OFFSETS.with(generated));
+        });
+        assertThat(report.notChecked()).flatExtracting(NotChecked::topics).containsExactly("shop-old-changelog");
     }
 
     @Test
-    void no_command_deletes_other_topics_or_comes_from_a_store() {
-        brokers.configs.put("a.b-old-changelog", Map.of());
-        assertThat(report(classic("a.b")).risks())
-                .extracting(Risk::command)
-                .containsExactly(ShellCommand.DESCRIBE_TOPIC.with("a.b-old-changelog"));
+    void a_changelog_that_only_has_the_prefix_may_belong_to_somebody_else() {
+        Membership members = members(Protocol.CLASSIC, List.of());
+        var group = new DiscoveredGroup(
+                NOW, members, Optional.of(NOW), Optional.empty(), Optional.empty(), List.of(), List.of(COUNTS));
 
-        assertThat(ShellCommand.CONFIGURE_TOPIC.with("orders", "retention.ms=1"))
-                .isPresent()
-                .flatMap(ShellCommand::rebuild)
-                .isEmpty();
+        assertThat(report(Application.builder("shop", NOW).membership(members).discovered(Optional.of(group)))
+                        .risks()
+                        .get(0)
+                        .text())
+                .contains("goes by the name of " + COUNTS);
+        assertThat(report(classic("shop", COUNTS)).risks().get(0).text()).doesNotContain("by the name");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        cleanup.policy=compact | retention.ms=5                            | retention.ms=-1                           | true
+        cleanup.policy=compact | retention.ms=-1 retention.bytes=9         | retention.bytes=-1                        | true
+        retention.ms=172800000 | retention.ms=2592000000 retention.bytes=9 | retention.bytes=-1                        | false
+        retention.ms=172800000 | retention.ms=5 retention.bytes=9          | retention.bytes=-1,retention.ms=172800000 | true
+        """)
+    void a_fix_only_raises_the_limits_that_are_too_low(
+            String asked, String actual, String fix, boolean losesWhenTrimmed) {
+        brokers.configs.put(COUNTS, config(actual));
+        brokers.requested.put("shop", new RequestedTopics(Map.of(COUNTS, CleanupPolicy.of(config(asked))), Set.of()));
+        Application.Builder shop = Application.builder("shop", NOW).membership(members(Protocol.STREAMS, List.of()));
+
+        Risk risk = report(shop).risks().get(0);
+
+        assertThat(risk.command().orElseThrow()).endsWith("--add-config " + fix);
+        assertThat(risk.text()).contains(actual.substring(actual.indexOf(' ') + 1), "disk space");
+        assertThat(checks.provesLoss(shop.build(), gap(OffsetBreak.Cause.TRIMMED)))
+                .isEqualTo(losesWhenTrimmed);
+    }
+
+    private static OffsetBreak gap(OffsetBreak.Cause cause) {
+        return new OffsetBreak(COUNTS, 0, cause, OffsetBreak.Effect.MISSING, 0, 9, 9, NOW, NOW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, true", "1, false"})
+    void a_changelog_may_end_before_writes_that_only_its_leader_has_acknowledged(int acks, boolean isLoss) {
+        clients = ClientSettings.wroteWith(new ClientSettings.Acks(acks, NOW));
+
+        assertThat(checks.provesLoss(classic("shop", COUNTS).build(), gap(OffsetBreak.Cause.TRUNCATED)))
+                .isEqualTo(isLoss);
+    }
+
+    @Test
+    void no_command_makes_writes_fail_when_one_of_two_replicas_restarts() {
+        brokers.configs.put(COUNTS, config("cleanup.policy=compact min.insync.replicas=1"));
+        brokers.replicas = 2;
+
+        assertThat(report(classic("shop", COUNTS)).risks())
+                .extracting(Risk::command)
+                .containsExactly(ShellCommand.DESCRIBE_TOPIC.with(COUNTS));
     }
 
     @Test

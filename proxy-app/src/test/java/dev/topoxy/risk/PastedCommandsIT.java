@@ -1,0 +1,333 @@
+package dev.topoxy.risk;
+
+import static dev.topoxy.risk.EndangeredApp.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
+import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
+import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.testkit.BrokerSasl;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaBroker;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Grouped;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Pastes what Topoxy prints into a shell with Kafka's tools. The broker requires logins and ACLs. Beside the stopped
+ * application {@code orders}, it has {@code orders-eu}, and a topic of another team that is named like a changelog.
+ */
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class PastedCommandsIT {
+
+    private static final String FOREIGN = "orders-prices-changelog";
+
+    @TempDir
+    static Path directory;
+
+    private static KafkaCluster cluster;
+    private static ProxyProcess proxy;
+    private static EndangeredApp.Surroundings around;
+    private static Path login;
+    private static Instant written;
+    private static OperatorShell shell;
+    private static EndangeredApp orders;
+    private static EndangeredApp neighbour;
+
+    @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    static void start() throws Exception {
+        cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withFastHeartbeats()
+                .withSasl(BrokerSasl.withAdmin()
+                        .withPlainUser("eu", "secret")
+                        .withPlainUser("classic", "secret")
+                        .withPlainUser("streams", "secret")));
+        login = Files.write(
+                directory.resolve("admin login.properties"),
+                BrokerSasl.plainClient("admin", "admin-secret").entrySet().stream()
+                        .map(Object::toString)
+                        .toList());
+        shell = new OperatorShell(
+                directory, Map.of("BOOTSTRAP_SERVERS", cluster.bootstrap(), "COMMAND_CONFIG", login.toString()));
+        int adminPort = FreePorts.one();
+        proxy = ProxyProcess.inFrontOf(
+                cluster.bootstrap(),
+                directory.resolve("proxy.log"),
+                "--admin-listen",
+                "127.0.0.1:" + adminPort,
+                "--command-config",
+                login.toString());
+        String brokers = cluster.broker(0).address(KafkaBroker.INTERNAL);
+        around = new EndangeredApp.Surroundings(
+                brokers,
+                cluster.admin(),
+                new KafkaProducer<>(
+                        Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer()),
+                proxy.bootstrap(),
+                adminPort,
+                directory);
+
+        around.admin()
+                .createAcls(List.of(
+                        forNeighbour(ResourceType.GROUP, "orders-eu"),
+                        forNeighbour(ResourceType.TOPIC, "orders-eu-"),
+                        forNeighbour(ResourceType.TOPIC, "in-orders-eu"),
+                        forNeighbour(ResourceType.TOPIC, "out-orders-eu")))
+                .all()
+                .get();
+        orders = new EndangeredApp("orders", around).with(Map.of("group.protocol", "streams"));
+        neighbour = new EndangeredApp("orders-eu", around).with(BrokerSasl.plainClient("eu", "secret"));
+        written = Instant.now();
+        for (EndangeredApp app : List.of(orders, neighbour)) {
+            app.create(app.input, app.output);
+            app.send(app.input, "key", "a", written);
+            app.start(Losses.append(app, "all"));
+            app.awaitCommit(1);
+        }
+        orders.close();
+        orders.create(FOREIGN);
+    }
+
+    private static AclBinding forNeighbour(ResourceType type, String prefix) {
+        return new AclBinding(
+                new ResourcePattern(type, prefix, PatternType.PREFIXED),
+                new AccessControlEntry("User:eu", "*", AclOperation.ALL, AclPermissionType.ALLOW));
+    }
+
+    @AfterAll
+    static void stop() {
+        orders.close();
+        neighbour.close();
+        around.producer().close();
+        around.admin().close();
+        proxy.close();
+        cluster.close();
+    }
+
+    @AfterEach
+    void all_records_are_still_there_and_the_neighbours_work() throws Exception {
+        around.producer().send(new ProducerRecord<>(FOREIGN, "without a key")).get();
+        neighbour.send("a");
+        int sent = (int) neighbour.end(neighbour.input);
+
+        assertThat(neighbour.awaitOutput(sent)).endsWith("a".repeat(sent));
+        assertThat(neighbour.read("orders-eu-all-changelog")).startsWith("a");
+        assertThat(orders.read(FOREIGN)).hasSize(sent - 1);
+        assertThat(List.of(orders.input, orders.output, "orders-all-changelog"))
+                .allSatisfy(topic -> assertThat(orders.read(topic)).startsWith("a"));
+        assertThat(orders.committed(orders.input)).isEqualTo(1);
+    }
+
+    /** The switch has no default, so that a form without a case does not compile. */
+    @ParameterizedTest
+    @EnumSource
+    void each_form_does_what_it_says(ShellCommand form) throws Throwable {
+        String input = orders.input;
+        String user = "User:" + form;
+        Executable check = switch (form) {
+            case DESCRIBE_TOPIC -> () -> assertThat(paste(form, input)).contains("ReplicationFactor: 1", "Isr: 0");
+            case SHOW_END_OFFSETS -> () -> assertThat(paste(form, input)).contains("in-orders:0:1\n");
+            case DESCRIBE_PRODUCERS ->
+                () -> assertThat(paste(form, input, 0)).contains("CurrentTransactionStartOffset", "None");
+            case FIND_HANGING_COMMITS -> () -> assertThat(paste(form)).contains("ProducerId", "StartOffset");
+            // It ends although there are fewer records than offsets, as with transactions.
+            case SHOW_RECORDS -> () -> assertThat(paste(form, input, 0, 0, 2)).contains("Offset:0\tkey\ta\n");
+            case SHOW_TIMESTAMPS ->
+                () -> assertThat(paste(form, input, 0, 0, 1))
+                        .contains("CreateTime:" + written.toEpochMilli() + "\tOffset:0\n");
+            case SHOW_OFFSETS ->
+                () -> assertThat(paste(form, neighbour.name)).containsPattern("in-orders-eu +0 +[1-9]");
+            case SHOW_STREAMS_OFFSETS ->
+                () -> assertThat(paste(form, orders.name)).contains("in-orders,0,1");
+            case KEEP_MORE ->
+                () -> {
+                    paste(form, FOREIGN, LongerRetention.than(policy(FOREIGN)).everyRecord());
+                    await("the new settings").until(() -> policy(FOREIGN).equals(CleanupPolicy.of(Map.of())));
+                };
+            case ALLOW_TOPIC ->
+                () -> {
+                    paste(form, user, "Read", List.of(input, orders.output));
+                    awaitAcls(user, "READ TOPIC in-orders", "READ TOPIC out-orders");
+                };
+            case ALLOW_GROUP ->
+                () -> {
+                    paste(form, user, "it's $HOME");
+                    awaitAcls(user, "READ GROUP it's $HOME");
+                };
+            case ALLOW_INTERNAL_TOPICS ->
+                () -> {
+                    paste(form, user, "orders-");
+                    awaitAcls(user, "CREATE TOPIC orders-*", "READ TOPIC orders-*", "WRITE TOPIC orders-*");
+                };
+            case ALLOW_TRANSACTIONS ->
+                () -> {
+                    paste(form, user, "orders-");
+                    awaitAcls(user, "WRITE TRANSACTIONAL_ID orders-*");
+                };
+        };
+        check.execute();
+    }
+
+    private static String paste(ShellCommand form, Object... values) throws IOException {
+        return shell.paste(form.with(values).orElseThrow());
+    }
+
+    private static CleanupPolicy policy(String topic) throws Exception {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return CleanupPolicy.of(around.admin().describeConfigs(List.of(resource)).all().get().values().stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)));
+    }
+
+    private static void awaitAcls(String principal, String... expected) {
+        await("the ACLs of " + principal)
+                .untilAsserted(() -> assertThat(around.admin()
+                                .describeAcls(AclBindingFilter.ANY)
+                                .values()
+                                .get())
+                        .filteredOn(acl -> acl.entry().principal().equals(principal))
+                        .map(acl ->
+                                acl.entry().operation() + " " + acl.pattern().resourceType() + " "
+                                        + acl.pattern().name()
+                                        + (acl.pattern().patternType() == PatternType.PREFIXED ? "*" : ""))
+                        .containsExactlyInAnyOrder(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"classic, at_least_once", "streams, exactly_once_v2"})
+    void a_stateful_application_without_any_acl_runs_after_one_paste(String protocol, String guarantee)
+            throws Exception {
+        try (EndangeredApp app = new EndangeredApp("new-" + protocol, around)
+                .with(BrokerSasl.plainClient(protocol, "secret"))
+                .with(Map.of("group.protocol", protocol, "processing.guarantee", guarantee))) {
+            List<String> results = new CopyOnWriteArrayList<>();
+            Consumer<StreamsBuilder> topology = builder -> builder.<String, String>stream(app.input)
+                    .groupBy((key, value) -> "all", Grouped.as("keyed"))
+                    .reduce(String::concat)
+                    .toStream()
+                    .foreach((key, value) -> results.add(value));
+            app.create(app.input);
+            app.send("a");
+            // It restarts, as in a pod. One start may end before its consumer has named the input.
+            shell.paste(await("ACLs for the input")
+                    .until(() -> commandAfterFailure(app, topology), line -> line.contains(app.input)));
+
+            app.start(topology);
+            await("a commit").until(() -> app.committed(app.name + "-keyed-repartition") > 0);
+            app.close();
+            app.start(topology);
+            app.send("b");
+            await("a result from the restored store").until(() -> results.contains("ab"));
+        }
+    }
+
+    private static String commandAfterFailure(EndangeredApp app, Consumer<StreamsBuilder> topology) throws IOException {
+        KafkaStreams denied = app.prepare(topology);
+        denied.start();
+        await("the application to fail").until(() -> denied.state() == KafkaStreams.State.ERROR);
+        return app.get("applications").path("rejectedClients").findValuesAsText("command").stream()
+                .filter(line -> line.contains(app.name))
+                .findFirst()
+                .orElse("");
+    }
+
+    @Test
+    void the_manual_rebuilds_the_state_of_only_one_application() throws Exception {
+        Matcher reset = Pattern.compile("`(kafka-streams-application-reset.sh [^`]+) --dry-run`")
+                .matcher(Files.readString(Workspace.module().resolveSibling("docs/problems.md")));
+        assertThat(reset.find()).isTrue();
+
+        shell.paste(reset.group(1).replace("INPUTS", orders.input).replace("INTERNAL", "orders-all-changelog")
+                + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" --command-config \"$COMMAND_CONFIG\"");
+        orders.start(Losses.append(orders, "all"));
+        orders.awaitCommit(1);
+        orders.close();
+
+        assertThat(orders.awaitOutput(2))
+                .as("with the old state, the second would be aa")
+                .containsExactly("a", "a");
+    }
+
+    @Test
+    void a_record_from_the_future_is_no_problem_without_stores() throws Exception {
+        try (EndangeredApp app = new EndangeredApp("stateless", around)) {
+            app.create(app.input, app.output);
+            app.start(Losses.copy(app));
+            app.send("now");
+            await("a stream time").until(() -> !app.shown().path("streamTimes").isEmpty());
+            await("the topology").until(() -> app.versions() == 1);
+            app.send(app.input, "key", "ahead", Instant.now().plus(Duration.ofMinutes(15)));
+
+            await("a healthy application that is ahead")
+                    .during(Application.INTERVAL)
+                    .untilAsserted(() -> {
+                        assertThat(app.shown().at("/streamTimes/0/state").asText())
+                                .isEqualTo("ahead");
+                        assertThat(app.shown().path("problems")).isEmpty();
+                    });
+        }
+    }
+
+    /** The script of {@code topoxy acls} is no advice, and has a test of its own. */
+    @Test
+    void no_other_text_names_a_tool_of_kafka() throws IOException {
+        for (String module : List.of("proxy-core", "proxy-filters", "proxy-app")) {
+            try (Stream<Path> files = Files.walk(Workspace.module().resolveSibling(module + "/src/main/java"))) {
+                assertThat(files.filter(file -> Files.isRegularFile(file)
+                                && !file.endsWith("ShellCommand.java")
+                                && !file.endsWith("AclsCommand.java")))
+                        .allSatisfy(file -> assertThat(file)
+                                .content(StandardCharsets.UTF_8)
+                                .doesNotContainPattern("\".*kafka-[a-z-]+\\.sh"));
+            }
+        }
+    }
+}
