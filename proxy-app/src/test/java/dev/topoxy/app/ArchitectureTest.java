@@ -54,6 +54,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Checks the allowed dependencies between modules and packages. */
 @AnalyzeClasses(
@@ -110,6 +111,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(MONITOR, "dev.topoxy.filters");
+
+    @ArchTest
+    static final ArchRule loggers_of_the_monitor_are_named_after_their_feature = noClasses()
+            .that()
+            .resideInAnyPackage(MONITOR, "dev.topoxy.filters.coordinator.version")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(LoggerFactory.class);
 
     /** The base class for plugins shares the tracking of pushes with the built-in stores. */
     @ArchTest

@@ -10,6 +10,7 @@ import dev.topoxy.app.http.AuditLog;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -61,7 +62,8 @@ final class LogApi {
      * Returns a logger that exists or that a class of this program may create. Rejects other names, because Logback
      * never removes a logger.
      */
-    private static Logger logger(String name) {
+    private static Logger logger(String classOrLogger) {
+        String name = FeatureLoggers.nameOf(classOrLogger);
         Logger existing = context().exists(name);
         if (existing != null) {
             return existing;
@@ -74,7 +76,9 @@ final class LogApi {
 
     private static boolean isTopoxyClass(String name) {
         return CLASS.matcher(name).matches()
-                && LogApi.class.getClassLoader().getResource(name.replace('.', '/') + ".class") != null;
+                && FeatureLoggers.classNames(name)
+                        .anyMatch(each ->
+                                LogApi.class.getClassLoader().getResource(each.replace('.', '/') + ".class") != null);
     }
 
     /** Returns the loggers whose level is set explicitly. */

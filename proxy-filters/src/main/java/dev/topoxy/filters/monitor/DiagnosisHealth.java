@@ -4,13 +4,13 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Knows whether the diagnosis of a cluster works. One thread diagnoses. Readers take no lock, so they also get an answer
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class DiagnosisHealth {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(DiagnosisHealth.class), Duration.ofMinutes(10));
+            new RateLimitedLog(FeatureLoggers.of(DiagnosisHealth.class), Duration.ofMinutes(10));
 
     private final String cluster;
     private final LongSupplier nanoTime;

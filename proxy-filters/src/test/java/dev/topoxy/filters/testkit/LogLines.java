@@ -4,9 +4,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.slf4j.LoggerFactory;
 
 /** Captures warnings and errors that a class logs until it is closed. */
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
@@ -22,7 +22,7 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     /** Also captures lines down to the given level. */
     public LogLines(Class<?> source, org.slf4j.event.Level level) {
         least = Level.convertAnSLF4JLevel(level);
-        logger = (Logger) LoggerFactory.getLogger(source);
+        logger = (Logger) FeatureLoggers.of(source);
         if (!logger.isEnabledFor(least)) {
             logger.setLevel(least);
         }

@@ -7,6 +7,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.StoreFullException;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.topology.TopologyMatch;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
@@ -15,13 +16,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
-import org.slf4j.LoggerFactory;
 
 /** Unpacks stored descriptions within the limits of the admin port, and caches their summaries. Thread-safe. */
 public final class DescriptionReader {
 
     private static final RateLimitedLog warnings =
-            new RateLimitedLog(LoggerFactory.getLogger(DescriptionReader.class), Duration.ofMinutes(1));
+            new RateLimitedLog(FeatureLoggers.of(DescriptionReader.class), Duration.ofMinutes(1));
 
     /** Lets one thread at a time create a summary, for which it holds a whole description. */
     private static final Object READING = new Object();

@@ -10,6 +10,7 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.LoggerFactory;
 
 /**
  * The versions of the applications whose clients push no description. Compares what is seen of them with their history,
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TopologyVersions {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(TopologyVersions.class), Duration.ofMinutes(10));
+            new RateLimitedLog(FeatureLoggers.of(TopologyVersions.class), Duration.ofMinutes(10));
 
     /**
      * The last result for a group.

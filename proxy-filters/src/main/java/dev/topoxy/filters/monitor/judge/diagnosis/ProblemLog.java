@@ -3,10 +3,10 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Consumer;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Logs the start and the end of problems. The level is INFO, because warnings are about the proxy itself. */
@@ -16,7 +16,7 @@ public final class ProblemLog implements Consumer<ProblemEvent> {
     private static final int MAX_LINES_PER_INTERVAL = 100;
 
     private final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(ProblemLog.class), Application.INTERVAL, MAX_LINES_PER_INTERVAL);
+            new RateLimitedLog(FeatureLoggers.of(ProblemLog.class), Application.INTERVAL, MAX_LINES_PER_INTERVAL);
     private final String cluster;
 
     ProblemLog(String cluster) {

@@ -10,6 +10,7 @@ import dev.topoxy.filters.monitor.observe.offset.PolledOffsets;
 import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Streams applications of a cluster that use no proxy of this fleet, as its brokers describe them. They are not
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Discovery.class);
+    private static final Logger log = FeatureLoggers.of(Discovery.class);
 
     private static final long ROUND_MS = 5_000;
 

@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.Roster;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -12,7 +13,6 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the broker for all members after a streams group has changed, because some of them may use other proxies. It is a
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberCountFilter
         implements Filter<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
-    private static final Logger log = LoggerFactory.getLogger(MemberCountFilter.class);
+    private static final Logger log = FeatureLoggers.of(MemberCountFilter.class);
 
     private final GroupRegistry groups;
 

@@ -5,6 +5,7 @@ import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.ApiVersionRange;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,7 +14,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the broker for a whole group on the connection of one of its members: after the group has changed, because members
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param <R> its response class
  */
 public abstract class RosterFilter<Q extends ApiMessage, R extends ApiMessage> implements Filter<Q, R> {
-    private static final Logger log = LoggerFactory.getLogger(RosterFilter.class);
+    private static final Logger log = FeatureLoggers.of(RosterFilter.class);
 
     /** The shortest time between two descriptions on one connection. */
     private static final Duration PAUSE = Duration.ofSeconds(10);

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
 public final class AdminConnection implements AutoCloseable {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(AdminConnection.class), Duration.ofHours(1));
+            new RateLimitedLog(FeatureLoggers.of(AdminConnection.class), Duration.ofHours(1));
 
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(2);
 

@@ -9,6 +9,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution;
 import dev.topoxy.filters.monitor.observe.traffic.Traffic;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -18,13 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.slf4j.LoggerFactory;
 
 /** Feeds the {@link OffsetTracker} of a cluster from the traffic and from Topoxy's own queries. Thread-safe. */
 public final class OffsetFeature implements Feature, AutoCloseable {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(OffsetFeature.class), Duration.ofHours(1));
+            new RateLimitedLog(FeatureLoggers.of(OffsetFeature.class), Duration.ofHours(1));
 
     private final String cluster;
 

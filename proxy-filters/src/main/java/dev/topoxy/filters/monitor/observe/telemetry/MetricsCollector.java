@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.telemetry;
 
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.core.log.RateLimitedLog;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decodes the metrics that clients push, and passes them to the {@link MetricsTable}. Decoding runs on a separate
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class MetricsCollector implements AutoCloseable {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(MetricsCollector.class), Duration.ofMinutes(1));
+            new RateLimitedLog(FeatureLoggers.of(MetricsCollector.class), Duration.ofMinutes(1));
 
     /** Size of the waiting pushes at which they are decoded without further delay. */
     private static final int BATCH_BYTES = 64 * 1024;

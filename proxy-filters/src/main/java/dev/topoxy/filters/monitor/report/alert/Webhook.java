@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.report.alert;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpPoster;
 import dev.topoxy.filters.support.HttpReply;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers messages to one receiver, in order and on a separate thread. While the receiver is unavailable or limits the
@@ -26,7 +26,7 @@ public final class Webhook implements AutoCloseable {
 
     static final int MAX_QUEUED = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(Webhook.class);
+    private static final Logger log = FeatureLoggers.of(Webhook.class);
     private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/json");
 
     /** Longer queues only get half of the share, so that a receiver that is down leaves room for the others. */

@@ -4,6 +4,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.monitor.report.timeline.Timelines.Entry;
 import dev.topoxy.filters.monitor.share.fleet.RecordBytes;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.WriteAllowance;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps {@link Timelines} in a store, so that they survive a restart. A proxy merges what others have written, and only
@@ -29,7 +29,7 @@ final class TimelineArchive {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(TimelineArchive.class), Duration.ofHours(1));
+            new RateLimitedLog(FeatureLoggers.of(TimelineArchive.class), Duration.ofHours(1));
 
     /** What the store has for an application. The names of the components are its format. */
     record Document(Timeline timeline, Instant time, List<Float> lag) {

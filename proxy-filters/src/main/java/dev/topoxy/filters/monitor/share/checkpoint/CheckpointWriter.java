@@ -5,6 +5,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.monitor.share.checkpoint.CheckpointSections.Checkpoint;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.LoggerFactory;
 
 /** Decides when the checkpoint of an application is written, and writes it. */
 final class CheckpointWriter {
@@ -39,7 +39,7 @@ final class CheckpointWriter {
     private static final int MAX_BATCH = 100;
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(CheckpointWriter.class), Duration.ofHours(1));
+            new RateLimitedLog(FeatureLoggers.of(CheckpointWriter.class), Duration.ofHours(1));
 
     /**
      * How an application relates to the store.

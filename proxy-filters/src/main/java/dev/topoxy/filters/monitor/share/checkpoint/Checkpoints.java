@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps what features know about each application in the description store, and gives it back to them after a restart.
@@ -32,7 +32,7 @@ public final class Checkpoints {
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(Checkpoints.class), Duration.ofHours(1));
+            new RateLimitedLog(FeatureLoggers.of(Checkpoints.class), Duration.ofHours(1));
 
     /** Takes back what a feature had saved. */
     @FunctionalInterface

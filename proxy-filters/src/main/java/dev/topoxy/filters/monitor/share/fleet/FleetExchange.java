@@ -9,6 +9,7 @@ import dev.topoxy.filters.monitor.observe.telemetry.Reports;
 import dev.topoxy.filters.monitor.observe.telemetry.VerifiedClients;
 import dev.topoxy.filters.monitor.share.transport.FleetTransport;
 import dev.topoxy.filters.monitor.share.transport.Interest;
+import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.TaskQueue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,7 +28,6 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
-import org.slf4j.LoggerFactory;
 
 /**
  * The messages between proxies with the same {@code kafka} store. They regularly send each other a summary of each
@@ -62,8 +62,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     /** The same if they will probably not arrive. */
     private static final Duration CLOSE_TIMEOUT_IF_CUT_OFF = Duration.ofSeconds(1);
 
-    private final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(FleetExchange.class), Duration.ofHours(1));
+    private final RateLimitedLog log = new RateLimitedLog(FeatureLoggers.of(FleetExchange.class), Duration.ofHours(1));
 
     /** Identifies this proxy until it restarts. */
     private final Uuid self = Uuid.randomUuid();

@@ -5,6 +5,7 @@ import dev.topoxy.filters.description.store.kafka.Reader;
 import dev.topoxy.filters.description.store.kafka.RecordLookup;
 import dev.topoxy.filters.description.store.kafka.TopicRecord;
 import dev.topoxy.filters.description.store.kafka.TopicSettings;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the new messages of the fleet topic: all of them, or those of some groups with the help of the index. */
 final class FleetReader implements Reader {
 
-    private static final Logger log = LoggerFactory.getLogger(FleetReader.class);
+    private static final Logger log = FeatureLoggers.of(FleetReader.class);
 
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration PROGRESS_CHECK = Duration.ofSeconds(5);

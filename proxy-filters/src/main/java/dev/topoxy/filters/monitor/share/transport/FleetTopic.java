@@ -6,6 +6,7 @@ import dev.topoxy.filters.description.store.kafka.SharedTopic;
 import dev.topoxy.filters.description.store.kafka.TopicRecord;
 import dev.topoxy.filters.description.store.kafka.TopicSettings;
 import dev.topoxy.filters.description.store.kafka.TopicSetup;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.slf4j.LoggerFactory;
 
 /**
  * Messages between the proxies that use the same {@code kafka} store. They go through a topic that keeps them only for
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class FleetTopic implements FleetTransport {
 
     private static final RateLimitedLog log =
-            new RateLimitedLog(LoggerFactory.getLogger(FleetTopic.class), Duration.ofMinutes(1));
+            new RateLimitedLog(FeatureLoggers.of(FleetTopic.class), Duration.ofMinutes(1));
 
     private static final Duration MAX_FETCH_WAIT = Duration.ofSeconds(4);
 

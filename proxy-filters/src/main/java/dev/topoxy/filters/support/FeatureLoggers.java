@@ -1,0 +1,52 @@
+package dev.topoxy.filters.support;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Names the loggers of nested packages after their feature, such as {@code dev.topoxy.filters.diagnosis.ProblemLog}.
+ * Operators have these names in their configurations, so they must not depend on how the packages are grouped.
+ */
+public final class FeatureLoggers {
+
+    private static final String ROOT = "dev.topoxy.filters.";
+
+    private record Prefix(String ofClass, String ofLogger) {}
+
+    /** The first match counts. */
+    private static final List<Prefix> PREFIXES = List.of(
+            new Prefix(ROOT + "monitor.share.transport.", ROOT + "description.store.kafka."),
+            new Prefix(ROOT + "monitor.observe.", ROOT),
+            new Prefix(ROOT + "monitor.share.", ROOT),
+            new Prefix(ROOT + "monitor.model.", ROOT),
+            new Prefix(ROOT + "monitor.judge.", ROOT),
+            new Prefix(ROOT + "monitor.report.", ROOT),
+            new Prefix(ROOT + "monitor.", ROOT + "cluster."),
+            new Prefix(ROOT + "coordinator.version.", ROOT + "version."));
+
+    private FeatureLoggers() {}
+
+    public static Logger of(Class<?> type) {
+        return LoggerFactory.getLogger(nameOf(type.getName()));
+    }
+
+    /** Returns the name of the logger of a class. */
+    public static String nameOf(String className) {
+        return PREFIXES.stream()
+                .filter(prefix -> className.startsWith(prefix.ofClass))
+                .map(prefix -> prefix.ofLogger + className.substring(prefix.ofClass.length()))
+                .findFirst()
+                .orElse(className);
+    }
+
+    /** Returns the names that the class of a logger may have. */
+    public static Stream<String> classNames(String logger) {
+        return Stream.concat(
+                Stream.of(logger),
+                PREFIXES.stream()
+                        .filter(prefix -> logger.startsWith(prefix.ofLogger))
+                        .map(prefix -> prefix.ofClass + logger.substring(prefix.ofLogger.length())));
+    }
+}
