@@ -21,9 +21,13 @@ class ConformanceIT {
     private final KnownDifferences known = new KnownDifferences();
     private List<Outcome> outcomes = List.of();
 
+    ConformanceTargets startTargets() throws Exception {
+        return ConformanceTargets.start(Workspace.target("conformance"), true);
+    }
+
     @BeforeAll
     void execute() throws Exception {
-        try (ConformanceTargets targets = ConformanceTargets.start(Workspace.target("conformance"))) {
+        try (ConformanceTargets targets = startTargets()) {
             outcomes = new ScenarioRunner(targets, known).execute(Scenarios.all());
         }
     }

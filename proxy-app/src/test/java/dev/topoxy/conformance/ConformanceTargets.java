@@ -44,14 +44,14 @@ final class ConformanceTargets implements AutoCloseable {
     }
 
     /** Starts both targets. The directory is for the configuration, plugins and log of the proxy. */
-    static ConformanceTargets start(Path directory) throws Exception {
+    static ConformanceTargets start(Path directory, boolean monitors) throws Exception {
         CompletableFuture<KafkaCluster> starting = CompletableFuture.supplyAsync(
                 () -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4).withTopologyPlugin()));
         KafkaCluster older = cluster(ClusterSpec.of(KafkaArtifacts.V4_3));
         KafkaCluster newer = starting.join();
         ListenAddresses addresses = ListenAddresses.free();
         ProxyProcess proxy = ProxyProcess.withConfig(
-                config(directory, older, addresses), addresses.open(), directory.resolve("proxy.log"));
+                config(directory, older, addresses, monitors), addresses.open(), directory.resolve("proxy.log"));
         ConformanceTarget reference = new ConformanceTarget(
                 "native", newer.bootstrap(KafkaBroker.INTERNAL), newer.bootstrap(KafkaBroker.CLIENT), newer);
         ConformanceTarget proxied = new ConformanceTarget("proxy", addresses.open(), addresses.secured(), older);
@@ -97,11 +97,12 @@ final class ConformanceTargets implements AutoCloseable {
         });
     }
 
-    private static Path config(Path directory, KafkaCluster cluster, ListenAddresses addresses) throws IOException {
+    private static Path config(Path directory, KafkaCluster cluster, ListenAddresses addresses, boolean monitors)
+            throws IOException {
         Path plugins = Files.createDirectories(directory.resolve("plugins"));
         Files.copy(TestPluginJar.get(), plugins.resolve("test-plugin.jar"), StandardCopyOption.REPLACE_EXISTING);
-        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins)
-                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins);
+        String clusters = config("open", cluster.bootstrap(KafkaBroker.INTERNAL), addresses.open(), plugins, monitors)
+                + config("secured", cluster.bootstrap(KafkaBroker.CLIENT), addresses.secured(), plugins, monitors);
         // The connection of a scenario is silent while its application starts, which can take long.
         return Files.writeString(
                 directory.resolve("topoxy.yaml"), "handshake.timeout.ms: 120000\nclusters:\n" + clusters);
@@ -113,11 +114,12 @@ final class ConformanceTargets implements AutoCloseable {
      * One scenario shows that.
      * Other scenarios with such a process have the default setting.
      */
-    private static String config(String name, String bootstrap, String listen, Path plugins) {
+    private static String config(String name, String bootstrap, String listen, Path plugins, boolean monitors) {
         return """
                   - name: %s
                     bootstrap.servers: %s
                     listen: %s
+                    monitor.applications: %s
                     topology.changes: allow
                     topology.changes.groups:
                       "c-heartbeat-of-another-topology-*": reject
@@ -133,6 +135,7 @@ final class ConformanceTargets implements AutoCloseable {
                         name,
                         bootstrap,
                         listen,
+                        monitors,
                         TestPluginJar.BROKER_SETTING,
                         TestPluginJar.CLASS_NAME,
                         plugins,

@@ -1,0 +1,14 @@
+package dev.topoxy.conformance;
+
+import dev.topoxy.testkit.Workspace;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that the coordinator needs no monitor to respond like a native broker. */
+@Tag("long")
+class UnmonitoredConformanceIT extends ConformanceIT {
+
+    @Override
+    ConformanceTargets startTargets() throws Exception {
+        return ConformanceTargets.start(Workspace.target("conformance-unmonitored"), false);
+    }
+}
