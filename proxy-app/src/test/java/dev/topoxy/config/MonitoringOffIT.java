@@ -129,7 +129,7 @@ class MonitoringOffIT {
 
     @Test
     void commands_and_metrics_show_what_remains() throws Exception {
-        assertThat(run("groups")).containsPattern(APPLICATION + " .*stored");
+        assertThat(run("groups")).contains("'" + APPLICATION + "'  stored");
         assertThat(run("top", "--once")).contains("Monitoring is off", APPLICATION);
         assertThat(run("explain", APPLICATION)).contains("Status: unknown", "Monitoring is off", "Topology: version 1");
         Scrape metrics = Scrape.of(admin);

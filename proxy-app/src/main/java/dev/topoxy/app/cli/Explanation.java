@@ -150,7 +150,7 @@ final class Explanation {
     }
 
     private static void rejection(@Nullable String reason, PlainText lines) {
-        if (reason != null) {
+        if (reason != null && !reason.isEmpty()) {
             lines.add("");
             lines.add("The latest topology description was rejected");
             lines.paragraph(INDENT, reason);

@@ -29,7 +29,7 @@ abstract class DeploymentFixture {
     static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     final SimulatedCoordinator coordinator = new SimulatedCoordinator();
-    final HeapShare heap = HeapShare.ofBytes(2_500_000);
+    final HeapShare heap = HeapShare.ofBytes(1_250_000);
     TopologyDescriptionService store;
     RollingDeployments deployments;
     ScriptedConnection connection;
