@@ -120,6 +120,14 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .belongToAnyOf(LoggerFactory.class);
 
+    @ArchTest
+    static final ArchRule the_program_serves_the_coordinator_without_the_monitor = noClasses()
+            .that()
+            .haveNameMatching(".*\\.(CoordinatorServices|StoreStatus|(Topology|Deployment|GroupCatalog)Metrics)")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(MONITOR);
+
     /** The base class for plugins shares the tracking of pushes with the built-in stores. */
     @ArchTest
     static final ArchRule only_the_base_class_for_plugins_uses_internal_classes = noClasses()

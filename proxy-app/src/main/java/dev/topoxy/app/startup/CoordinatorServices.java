@@ -1,0 +1,71 @@
+package dev.topoxy.app.startup;
+
+import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.metrics.DeploymentMetrics;
+import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.TopologyMetrics;
+import dev.topoxy.filters.coordinator.Coordinator;
+import dev.topoxy.filters.coordinator.CoordinatorSettings;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.description.plugin.ReloadableService;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
+import dev.topoxy.filters.support.ModelClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The coordinator of one cluster, and what it needs from the program: a description store or plugin, and metrics. */
+final class CoordinatorServices implements AutoCloseable {
+
+    private final String cluster;
+    private final TopologyMetrics topologyMetrics;
+    private final ReloadableService store;
+    private final Coordinator coordinator;
+
+    CoordinatorServices(String cluster, Heap heap, TopologySummaryCache summaries) {
+        this.cluster = cluster;
+        topologyMetrics = new TopologyMetrics(cluster);
+        store = new ReloadableService(cluster, topologyMetrics, heap.store(), heap.coordinator());
+        coordinator = new Coordinator(cluster, heap.coordinator(), summaries, topologyMetrics, ModelClock.SYSTEM);
+    }
+
+    Coordinator coordinator() {
+        return coordinator;
+    }
+
+    ReloadableService store() {
+        return store;
+    }
+
+    /** Switches to the store that was started for a configuration. Returns empty if descriptions are turned off. */
+    Optional<CoordinatorSettings> prepare(ClusterConfig config) {
+        store.settle(config.serviceSetup());
+        kafkaStore(config).ifPresent(kafka -> kafka.askForClusterId(config.upstream()));
+        return config.topologyDescription()
+                .map(settings ->
+                        new CoordinatorSettings(store, settings, config.topologyChanges(), store::exportLineage));
+    }
+
+    Optional<KafkaTopologyStore> kafkaStore(ClusterConfig config) {
+        return config.topologyDescription()
+                .flatMap(any -> store.history())
+                .filter(KafkaTopologyStore.class::isInstance)
+                .map(KafkaTopologyStore.class::cast);
+    }
+
+    List<MetricSource> metrics() {
+        List<MetricSource> metrics = new ArrayList<>();
+        if (coordinator.hasStore()) {
+            metrics.add(topologyMetrics);
+            metrics.add(new DeploymentMetrics(cluster, coordinator.deployments()));
+            metrics.add(new StoreStatus(cluster, store));
+        }
+        return metrics;
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

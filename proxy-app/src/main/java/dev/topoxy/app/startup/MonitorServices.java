@@ -1,0 +1,148 @@
+package dev.topoxy.app.startup;
+
+import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.config.ClusterConfig;
+import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.config.ServedApplications;
+import dev.topoxy.app.metrics.DiagnosisMetrics;
+import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.QueryMetrics;
+import dev.topoxy.app.metrics.TelemetryMetrics;
+import dev.topoxy.app.metrics.WebhookMetrics;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
+import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
+import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.MonitorSettings;
+import dev.topoxy.filters.monitor.MonitorSetup;
+import dev.topoxy.filters.monitor.model.discovery.BrokerClientConnector;
+import dev.topoxy.filters.monitor.observe.offset.AdminConnection;
+import dev.topoxy.filters.monitor.observe.offset.AdminQueries;
+import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
+import dev.topoxy.filters.monitor.report.alert.AlertSettings;
+import dev.topoxy.filters.monitor.report.alert.Webhooks;
+import dev.topoxy.filters.monitor.share.transport.FleetTopic;
+import dev.topoxy.filters.monitor.share.transport.FleetTransport;
+import dev.topoxy.filters.support.TaskRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the monitor of one cluster needs from the program: the brokers, the other proxies, webhooks and metrics. */
+final class MonitorServices implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(Topoxy.class);
+
+    private final String cluster;
+    private final Supplier<Optional<Applications>> applications;
+    private final TelemetryMetrics telemetryMetrics;
+    private final MonitorSetup setup;
+    private final AdminConnection brokers;
+    private final Webhooks webhooks;
+
+    private Optional<KafkaTopologyStore> fleetStore = Optional.empty();
+    private Optional<FleetTransport.Connector> fleet = Optional.empty();
+
+    MonitorServices(
+            String cluster,
+            ProxyConfig proxy,
+            Heap heap,
+            boolean hasAdminPort,
+            Supplier<Optional<Applications>> shown) {
+        this.cluster = cluster;
+        applications = () -> shown.get().filter(Applications::isMonitored);
+        telemetryMetrics = new TelemetryMetrics(cluster);
+        setup = new MonitorSetup(
+                cluster,
+                proxy.mode(),
+                hasAdminPort || !proxy.alerts().routes().isEmpty(),
+                proxy.served() == ServedApplications.OWN,
+                heap.groups(),
+                heap.telemetry(),
+                telemetryMetrics);
+        brokers = new AdminConnection(cluster, System::nanoTime);
+        webhooks = new Webhooks(cluster, applications, heap.admin(), TaskRunner.SYSTEM);
+    }
+
+    MonitorSetup setup() {
+        return setup;
+    }
+
+    BrokerQueries queries() {
+        return new AdminQueries(brokers);
+    }
+
+    /**
+     * Sets the ways to the brokers and to other proxies. Returns empty if monitoring is turned off.
+     *
+     * @param store proxies with the same one are a fleet. The monitor keeps its transport as long as the store stays.
+     */
+    Optional<MonitorSettings> prepare(ClusterConfig config, Optional<KafkaTopologyStore> store) {
+        brokers.configure(config.queries() ? Optional.of(config.access()) : Optional.empty());
+        if (!store.equals(fleetStore)) {
+            fleetStore = store;
+            fleet = store.map(kafka -> fleetOf(config, kafka));
+        }
+        if (!config.monitors()) {
+            return Optional.empty();
+        }
+        return Optional.of(new MonitorSettings(
+                config.telemetry(),
+                fleet,
+                config.discover() ? Optional.of(new BrokerClientConnector(config.access())) : Optional.empty(),
+                config.exportDiscovered(),
+                config.norms()));
+    }
+
+    private static FleetTransport.Connector fleetOf(ClusterConfig config, KafkaTopologyStore kafka) {
+        return (forSidecars, interval, receiver) -> FleetTopic.open(
+                config.topologyDescription()
+                        .flatMap(TopologyDescriptionSettings::kafkaStore)
+                        .orElseThrow(),
+                kafka.cluster(),
+                forSidecars,
+                interval,
+                receiver);
+    }
+
+    /** Follows the monitor after it was configured: runs the webhooks, or stops them and the admin client. */
+    void settle(ClusterConfig config, AlertSettings alerts) {
+        if (applications.get().isPresent()) {
+            webhooks.configure(alerts);
+            return;
+        }
+        webhooks.configure(new AlertSettings(alerts.page(), List.of()));
+        brokers.close();
+        if (config.monitors() && !alerts.routes().isEmpty()) {
+            log.warn(
+                    "Cluster '{}': the webhook gets nothing, because Topoxy has started as a plain relay. Restart it.",
+                    cluster);
+        }
+    }
+
+    List<MetricSource> metrics(ClusterConfig config, AlertSettings alerts) {
+        List<MetricSource> metrics = new ArrayList<>(List.of(new QueryMetrics(cluster, brokers.budget())));
+        applications.get().ifPresent(all -> metrics.add(new DiagnosisMetrics(cluster, all)));
+        if (config.telemetry().isPresent()) {
+            metrics.add(telemetryMetrics);
+        }
+        if (!alerts.routes().isEmpty()) {
+            metrics.add(new WebhookMetrics(cluster, webhooks));
+        }
+        return metrics;
+    }
+
+    /** Ends the messages, before a closing monitor could make problems seem to end. */
+    void stopWebhooks() {
+        webhooks.close();
+    }
+
+    @Override
+    public void close() {
+        brokers.configure(Optional.empty());
+        brokers.close();
+    }
+}
