@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.observe.offset;
 import dev.topoxy.filters.monitor.observe.offset.ArrivalSearch.Place;
 import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries.Stamp;
+import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses which of the stopped groups that only the brokers name are worth following. A cluster may have thousands that
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * before the proxy started. Not thread-safe.
  */
 final class ListedGroups {
-    private static final Logger log = LoggerFactory.getLogger(ListedGroups.class);
+    private static final Logger log = FeatureLoggers.of(ListedGroups.class);
 
     private static final int MAX_PARTITIONS = 2_000;
 
