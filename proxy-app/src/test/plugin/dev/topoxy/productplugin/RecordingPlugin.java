@@ -11,13 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /**
  * A plugin for the interface of the proxy. It keeps descriptions in memory and writes a line to the file {@code
  * record.file} for each call. If the id of a group starts with {@code slow-}, setTopology blocks for five seconds. If it
- * starts with {@code huge-}, requiresTopologyPush allocates a gigabyte.
+ * starts with {@code huge-}, requiresTopologyPush allocates a gigabyte. With {@code invalid-}, setTopology rejects the
+ * description.
  */
 public final class RecordingPlugin implements StreamsGroupTopologyDescriptionPlugin {
 
@@ -52,6 +54,9 @@ public final class RecordingPlugin implements StreamsGroupTopologyDescriptionPlu
         write("set", context, group, id);
         if (group.startsWith("slow-")) {
             block();
+        }
+        if (group.startsWith("invalid-")) {
+            return CompletableFuture.failedFuture(new InvalidRequestException("Name <b>all</b> stores."));
         }
         stored.put(new Key(group, id), description);
         return CompletableFuture.completedFuture(null);
