@@ -160,6 +160,7 @@ class ExplainCommandTest extends AbstractApiTest {
     @Test
     void a_rejected_description_is_shown_with_its_reason() throws Exception {
         streams.learn(new TopologyVersion("orders", 0, new Uuid(7, 7)));
+        assertThat(explain("orders")).doesNotContain("description was rejected");
         streams.pushed("orders", Optional.of("Name all stores.\nStatus: healthy"));
 
         assertThat(explain("orders"))

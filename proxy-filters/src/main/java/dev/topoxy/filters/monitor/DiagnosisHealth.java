@@ -35,14 +35,19 @@ public final class DiagnosisHealth {
     }
 
     /** Runs one tick of the monitor, and records its duration and its failure. */
-    public void measure(Runnable tick) {
+    void measure(Runnable tick) {
         long start = nanoTime.getAsLong();
+        guard(tick);
+        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
+    }
+
+    /** Runs work for all applications. If it throws, logs and counts that. */
+    void guard(Runnable work) {
         try {
-            tick.run();
+            work.run();
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             report("its applications", e);
         }
-        duration = Duration.ofNanos(nanoTime.getAsLong() - start);
     }
 
     /** Applies rules to one application, on any thread. If they throw, logs and counts that, and returns empty. */

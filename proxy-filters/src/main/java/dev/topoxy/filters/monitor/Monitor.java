@@ -292,7 +292,7 @@ public final class Monitor implements Feature, AutoCloseable {
     public void close() {
         diagnoses.close();
         brokerChecks.close();
-        diagnostician.close();
+        diagnostician.health().guard(diagnostician::close);
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
         telemetry.ifPresent(TelemetryFilters::close);

@@ -1,10 +1,12 @@
 package dev.topoxy.filters.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.ClusterModel;
+import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.testkit.CheckpointHistory;
@@ -15,6 +17,7 @@ import dev.topoxy.filters.testkit.StubBroker;
 import dev.topoxy.filters.testkit.TestModel;
 import dev.topoxy.filters.testkit.VirtualTime;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -129,5 +132,23 @@ class ClusterModelTest {
         time.advance(Duration.ofMinutes(5));
 
         assertThat(applications().problems("shop")).isEmpty();
+    }
+
+    /** A reload that turns monitoring off closes the monitor, and must succeed above all if that is broken. */
+    @Test
+    void a_monitor_that_cannot_save_its_state_is_closed_all_the_same() {
+        GroupRecords broken = (GroupRecords) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {GroupRecords.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return false;
+                    }
+                    throw new IllegalStateException("broken");
+                });
+        ScriptedService store = new ScriptedService();
+        store.history = Optional.of(new CheckpointHistory(broken));
+        ClusterModel failing =
+                TestModel.on(time.newRunner()).descriptions(store).start();
+
+        assertThatCode(failing::close).doesNotThrowAnyException();
     }
 }
