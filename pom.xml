@@ -39,7 +39,8 @@
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <test.long.jit.args>${test.jit.args}</test.long.jit.args>
-        <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -Dtest.fork=${surefire.forkNumber}</test.unit.args>
+        <!-- The JVM would warn that the agent of the fuzzer limits class data sharing. -->
+        <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -XX:-PrintWarnings -Dtest.fork=${surefire.forkNumber}</test.unit.args>
         <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
         <test.long.forks>3</test.long.forks>
         <!-- For each method of a unit test, each method of an integration test, and each JVM. -->

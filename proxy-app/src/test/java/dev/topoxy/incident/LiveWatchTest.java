@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A proxy that says nothing must not pass for one that raises no alarm. */
+@Tag("long")
 class LiveWatchTest {
 
     private static final String HEALTHY = """

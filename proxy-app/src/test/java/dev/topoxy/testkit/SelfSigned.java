@@ -44,6 +44,8 @@ public final class SelfSigned {
             Process keytool = new ProcessBuilder(List.of(
                             Path.of(System.getProperty("java.home"), "bin", "keytool")
                                     .toString(),
+                            "-J-XX:+UseSerialGC",
+                            "-J-XX:TieredStopAtLevel=1",
                             "-genkeypair",
                             "-keyalg",
                             "EC",

@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Calls every route of the admin port with every role. Two teams share a cluster, and each name starts with that of its
  * team. To add a route, teach {@link #urls} and {@link #body} how to call it.
  */
+@Tag("long")
 class RolesApiTest extends AbstractApiTest {
 
     private static final String OWN = "mine";

@@ -30,10 +30,12 @@ import javax.net.ssl.SSLServerSocket;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command with a server that responds to the first request with bytes computed from it. */
+@Tag("long")
 class PingCommandTest {
     private ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
 

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which errors {@code topoxy check} finds in key files and plugins. */
 @SuppressWarnings("StringConcatToTextBlock")
+@Tag("long")
 class CheckedFilesTest {
 
     private static final String JAAS = "org.apache.kafka.common.security.%s required username=\"me\" password=\"%s\";";

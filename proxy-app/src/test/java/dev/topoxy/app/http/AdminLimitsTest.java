@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no client can exhaust the connections, threads or memory of the admin server. */
+@Tag("long")
 class AdminLimitsTest extends AbstractAdminServerTest {
 
     @Test

@@ -31,9 +31,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests changes of the clusters while the proxy runs. */
+@Tag("long")
 class ChangedClustersTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);

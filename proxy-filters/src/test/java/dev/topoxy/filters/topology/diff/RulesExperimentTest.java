@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The system properties {@code topoxy.experiment.pairs} and {@code topoxy.experiment.seed} select the pairs.
  */
+@Tag("long")
 class RulesExperimentTest {
 
     private static final int PAIRS = Integer.getInteger("topoxy.experiment.pairs", Edit.values().length);

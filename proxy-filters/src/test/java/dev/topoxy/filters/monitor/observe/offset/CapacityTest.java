@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.core.limit.HeapPart;
 import java.lang.reflect.Proxy;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the number of applications that the manual promises for a gateway with 1536Mi. */
+@Tag("long")
 class CapacityTest {
     private static final int APPLICATIONS = 300;
     private static final double GROUPS_SHARE = 1536L * 1024 * 1024 * 0.35 * 0.10;
