@@ -22,10 +22,37 @@ final class Chart {
     /** The first version that supports all features of the chart. */
     static final String KUBERNETES = "1.36.0";
 
+    /** A copy of the chart, because Helm logs each symbolic link whenever it loads one. */
+    private static final Path WITHOUT_LINKS = temporaryCopy();
+
     private Chart() {}
 
+    private static Path temporaryCopy() {
+        try {
+            Path copy = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chart")
+                    .resolve("topoxy");
+            copyTo(copy);
+            return copy;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static void copyTo(Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(DIRECTORY)) {
+            for (Path file : (Iterable<Path>) files::iterator) {
+                Path target = to.resolve(DIRECTORY.relativize(file).toString());
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(file, target);
+                }
+            }
+        }
+    }
+
     static LintResult lint() {
-        return new Helm(DIRECTORY).lint().strict().call();
+        return new Helm(WITHOUT_LINKS).lint().strict().call();
     }
 
     /** Renders the release {@code topoxy} in the namespace {@code streams} with a file of values. */
@@ -42,7 +69,7 @@ final class Chart {
     static String notes(String values) {
         String output = withFile(
                 values,
-                file -> new Helm(DIRECTORY)
+                file -> new Helm(WITHOUT_LINKS)
                         .install()
                         .clientOnly()
                         .dryRun()
@@ -77,7 +104,7 @@ final class Chart {
     }
 
     private static TemplateCommand command() {
-        return new Helm(DIRECTORY)
+        return new Helm(WITHOUT_LINKS)
                 .template()
                 .withKubeVersion(KUBERNETES)
                 .withName("topoxy")

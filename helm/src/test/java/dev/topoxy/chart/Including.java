@@ -4,7 +4,6 @@ import com.marcnuri.helm.Helm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** Renders an application's chart that depends on Topoxy's chart and includes its sidecar, as in the README. */
 final class Including {
@@ -43,7 +42,7 @@ final class Including {
                 """);
         Files.writeString(chart.resolve("values.yaml"), "topoxy:\n" + values.indent(2));
         Files.writeString(chart.resolve("templates").resolve("pod.yaml"), POD);
-        copy(Chart.DIRECTORY, chart.resolve("charts").resolve("topoxy"));
+        Chart.copyTo(chart.resolve("charts").resolve("topoxy"));
         return Manifests.of(
                 values,
                 new Helm(chart)
@@ -52,18 +51,5 @@ final class Including {
                         .withName("topoxy")
                         .withNamespace("streams")
                         .call());
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(file, target);
-                }
-            }
-        }
     }
 }
