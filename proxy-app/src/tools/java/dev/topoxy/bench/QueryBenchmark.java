@@ -1,0 +1,257 @@
+package dev.topoxy.bench;
+
+import dev.topoxy.app.config.ConfigLoader;
+import dev.topoxy.app.json.Records;
+import dev.topoxy.app.startup.RunningProxy;
+import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
+import dev.topoxy.testkit.ChildJvm;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.Coordinators;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.KafkaArtifacts;
+import dev.topoxy.testkit.KafkaCluster;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.RawClient;
+import dev.topoxy.testkit.StreamsApp;
+import dev.topoxy.testkit.Workspace;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.state.Stores;
+
+/**
+ * Counts Topoxy's own requests in the request log of a real broker that has 2,000 stopped groups. A gateway, one sidecar
+ * and ten sidecars each carry an application that keeps up, and use a listener of their own. The sidecars run in this JVM.
+ */
+final class QueryBenchmark implements AutoCloseable {
+    private static final int GROUPS = 2_000;
+    private static final int PARTITIONS = 50;
+    private static final int RECORDS = 120;
+    private static final String FOREIGN_TOPIC = "clicks";
+    private static final Duration WARM_UP = Duration.ofMinutes(1);
+    private static final Duration RUN = Duration.ofMinutes(5);
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
+
+    private final KafkaCluster cluster;
+    private final KafkaProducer<String, String> producer;
+    private final Path directory;
+    private final Deque<Runnable> stops = new ArrayDeque<>();
+    private final List<String> inputs = new ArrayList<>();
+
+    private QueryBenchmark(KafkaCluster cluster) throws IOException {
+        this.cluster = cluster;
+        directory = Files.createDirectories(Workspace.target("bench-queries"));
+        producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer());
+        stops.push(producer::close);
+    }
+
+    public static void main(String[] args) throws Exception {
+        ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withListener("GATEWAY")
+                .withListener("ONE")
+                .withListener("TEN")
+                .withJvmArgs(ChildJvm.shortLived("-Xmx1g").toArray(String[]::new));
+        boolean passed;
+        try (KafkaCluster cluster = KafkaCluster.start(spec);
+                QueryBenchmark benchmark = new QueryBenchmark(cluster)) {
+            passed = benchmark.run();
+        }
+        System.exit(passed ? 0 : 1);
+    }
+
+    private boolean run() throws Exception {
+        Coordinators.awaitReady(cluster);
+        abandonGroups();
+        RequestLog log = RequestLog.turnOn(cluster);
+        startApplication("one", startSidecars("ONE", 1));
+        startApplication("ten", startSidecars("TEN", 10));
+        String admin = "127.0.0.1:" + FreePorts.one();
+        ProxyProcess gateway = ProxyProcess.inFrontOf(
+                cluster.bootstrap("GATEWAY"), directory.resolve("gateway.log"), "--admin-listen", admin);
+        stops.push(gateway::close);
+        startApplication("shop", List.of(gateway.bootstrap()));
+
+        feed(WARM_UP, admin);
+        int before = log.queries().size();
+        Set<String> statuses = feed(RUN, admin);
+        List<RequestLog.Request> all = log.queries();
+        List<RequestLog.Request> measured = all.subList(before, all.size());
+
+        System.out.println("Requests since the start, and in the " + RUN.toMinutes() + " minutes after the warm-up:");
+        for (String listener : List.of("GATEWAY", "ONE", "TEN")) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-8s %5d %5d  %s%n",
+                    listener,
+                    count(all, listener),
+                    count(measured, listener),
+                    measured.stream()
+                            .filter(each -> each.listener().equals(listener))
+                            .collect(Collectors.groupingBy(
+                                    RequestLog.Request::api, TreeMap::new, Collectors.counting())));
+        }
+        double perSecond = (double) count(all, "GATEWAY") / RUN.toSeconds();
+        long searches = all.stream()
+                .flatMap(each -> each.searchedTopics().stream())
+                .filter(topic -> !topic.equals(FOREIGN_TOPIC))
+                .count();
+        System.out.printf(
+                Locale.ROOT, "The gateway sent %.1f requests a second. Its application was %s.%n", perSecond, statuses);
+        System.out.println("Searches by time for the applications: " + searches);
+        return perSecond > 0
+                && perSecond <= QueryBudget.PER_SECOND
+                && statuses.equals(Set.of("healthy"))
+                && count(measured, "TEN") <= 2 * count(measured, "ONE")
+                && searches == 0;
+    }
+
+    private static long count(List<RequestLog.Request> requests, String listener) {
+        return requests.stream()
+                .filter(each -> each.listener().equals(listener))
+                .count();
+    }
+
+    /** Writes a record for each minute of the last two hours, and leaves the groups at different ones. */
+    private void abandonGroups() throws IOException {
+        cluster.createTopics(PARTITIONS, FOREIGN_TOPIC);
+        for (int minutes = RECORDS; minutes > 0; minutes--) {
+            long time = Instant.now().minus(Duration.ofMinutes(minutes)).toEpochMilli();
+            IntStream.range(0, PARTITIONS)
+                    .forEach(partition ->
+                            producer.send(new ProducerRecord<>(FOREIGN_TOPIC, partition, time, "key", "click")));
+        }
+        producer.flush();
+        try (RawClient client = RawClient.connect(cluster.bootstrap())) {
+            for (int i = 0; i < GROUPS; i++) {
+                abandon(client, "foreign-" + i, i % RECORDS);
+            }
+        }
+    }
+
+    private static void abandon(RawClient client, String group, long offset) throws IOException {
+        var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(FOREIGN_TOPIC);
+        IntStream.range(0, PARTITIONS)
+                .forEach(partition -> topic.partitions()
+                        .add(new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                                .setPartitionIndex(partition)
+                                .setCommittedOffset(offset)));
+        var committed = client.call(
+                        new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic)), 7)
+                .as(OffsetCommitResponseData.class);
+        Errors.forCode(committed.topics().get(0).partitions().get(0).errorCode())
+                .maybeThrow();
+
+        // Only a group that has had a member can have stopped.
+        var join = new JoinGroupRequestData()
+                .setGroupId(group)
+                .setSessionTimeoutMs(45_000)
+                .setRebalanceTimeoutMs(45_000)
+                .setProtocolType("consumer");
+        join.protocols()
+                .add(new JoinGroupRequestData.JoinGroupRequestProtocol()
+                        .setName("range")
+                        .setMetadata(Utils.toArray(ConsumerProtocol.serializeSubscription(
+                                new ConsumerPartitionAssignor.Subscription(List.of(FOREIGN_TOPIC))))));
+        var joined = client.call(join, 3).as(JoinGroupResponseData.class);
+        Errors.forCode(joined.errorCode()).maybeThrow();
+        client.call(new LeaveGroupRequestData().setGroupId(group).setMemberId(joined.memberId()), 2);
+    }
+
+    /** Returns their addresses. */
+    private List<String> startSidecars(String listener, int count) throws Exception {
+        List<String> addresses = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+            String config = """
+                    mode: sidecar
+                    admin: {listen: "127.0.0.1:%d"}
+                    clusters:
+                      - bootstrap.servers: %s
+                        listen: %s
+                        topology.description: {group.streams.topology.description.class: kafka}
+                    """.formatted(FreePorts.one(), cluster.bootstrap(listener), listen);
+            stops.push(
+                    RunningProxy.start(new ConfigLoader(directory, Map.of()).fromText("sidecar.yaml", config))::close);
+            addresses.add(listen);
+        }
+        return addresses;
+    }
+
+    /** Starts an instance behind each proxy. */
+    private void startApplication(String id, List<String> proxies) {
+        String input = id + ".orders";
+        cluster.createTopics(10, input);
+        inputs.add(input);
+        List<StreamsApp> instances = proxies.stream()
+                .map(proxy -> StreamsApp.startWithoutWaiting(StreamsApp.Setup.of(proxy, id)
+                        .withSetting("commit.interval.ms", "30000")
+                        .withTopology(any -> counting(input))))
+                .toList();
+        instances.forEach(each -> stops.push(each::close));
+        instances.forEach(StreamsApp::awaitRunning);
+    }
+
+    private static Topology counting(String input) {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(input, Consumed.with(Serdes.String(), Serdes.String()))
+                .groupByKey()
+                .count(Materialized.as(Stores.inMemoryKeyValueStore("counts")));
+        return builder.build();
+    }
+
+    /** Writes records for a while, and returns the statuses that the gateway has shown for its application. */
+    private Set<String> feed(Duration time, String admin) throws IOException, InterruptedException {
+        URI details = URI.create("http://" + admin + "/api/v1/clusters/main/applications/shop");
+        Set<String> statuses = new TreeSet<>();
+        for (Instant end = Instant.now().plus(time); Instant.now().isBefore(end); ) {
+            inputs.forEach(topic -> IntStream.range(0, 50)
+                    .forEach(key -> producer.send(new ProducerRecord<>(topic, "key" + key, "order"))));
+            Thread.sleep(BETWEEN_LOOKS.toMillis());
+            try (InputStream in = details.toURL().openStream()) {
+                statuses.add(Records.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                        .path("status")
+                        .asText());
+            }
+        }
+        return statuses;
+    }
+
+    @Override
+    public void close() {
+        stops.forEach(Runnable::run);
+    }
+}
