@@ -121,7 +121,7 @@ class NormalIT {
         return Files.writeString(
                 directory.resolve("topoxy.yaml"), """
             admin: {listen: "%s"}
-                webhook: {url: "%s"}
+            webhook: {url: "%s"}
             clusters:
               - {bootstrap.servers: "%s", listen: "%s"}
             """.formatted(admin, chat.url(), brokers.bootstrap(), listen));
