@@ -131,9 +131,8 @@ public final class RunOptions {
     public static String help() {
         return """
             Usage: topoxy [run|check] --bootstrap-servers HOST:PORT | --command-config FILE | --config FILE
-                   topoxy audit|top|explain|groups|describe|diff|check-topology|publish-topology
-                   topoxy doctor|acls|health|ping|test-webhook|completion [bash|zsh]
-            A Kafka proxy that shows what your Kafka Streams applications are doing. Commands have a --help.
+            A proxy for Kafka Streams. Commands, each with a --help: audit, top, explain, groups, describe,
+            diff, check-topology, publish-topology, doctor, acls, health, ping, test-webhook, completion.
             """ + CommandArguments.help(ALL) + """
             Example: topoxy --bootstrap-servers broker1:9092 --discover, then open http://127.0.0.1:9190
             Exit codes: 0 stopped, 1 could not start, 2 invalid options or configuration, 3 out of heap memory.

@@ -8,7 +8,7 @@ public enum CommandLineSetting {
     LISTEN("--listen", "HOST:PORT", "Address for clients. Default: 127.0.0.1:19092"),
     ADVERTISED("--advertised", "HOST:PORT", "Address that clients connect to, if it differs."),
     BROKER_PORTS("--broker-ports", "FIRST-LAST", "One port per broker, starting with node 0."),
-    MONITOR("--monitor-applications", "BOOLEAN", "false: only topologies and deployments."),
+    MONITOR("--monitor-applications", "BOOL", "false: only topologies and deployments."),
     DISCOVER("--discover", "", "List all Streams applications of the cluster."),
     EXPORT_DISCOVERED("--export-discovered", "", "Export their lag to Prometheus, too."),
     MODE("--mode", "MODE", "gateway (default), sidecar, or viewer of others."),
