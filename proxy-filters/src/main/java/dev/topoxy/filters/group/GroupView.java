@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param canPush whether a member supports the API version in which it can be asked to push
  * @param sinceRequest the time since a member was last asked to push, if no push has been accepted or rejected since then
  * @param rejection the reason why the last push was rejected, or empty if it was accepted
+ * @param sincePush the time since the last push, or else since this proxy first saw the group
  * @param storedByBroker whether a broker with a plugin of its own has accepted the last push
  * @param partialTopology the partial topology from the join of a client that cannot push
  */
@@ -27,5 +28,6 @@ public record GroupView(
         boolean canPush,
         Optional<Duration> sinceRequest,
         Optional<String> rejection,
+        Duration sincePush,
         boolean storedByBroker,
         Optional<PartialTopology> partialTopology) {}

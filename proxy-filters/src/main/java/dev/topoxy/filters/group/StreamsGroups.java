@@ -143,7 +143,10 @@ public final class StreamsGroups implements Feature {
      * @param rejection the reason why it was rejected, or empty if it was accepted
      */
     public void pushed(String groupId, Optional<String> rejection) {
-        changeIfKnown(groupId, group -> group.pushed(rejection));
+        changeIfKnown(groupId, group -> {
+            group.seen(nanoTime.getAsLong());
+            group.pushed(rejection);
+        });
     }
 
     /** Records that a broker with a plugin of its own has accepted a push. */

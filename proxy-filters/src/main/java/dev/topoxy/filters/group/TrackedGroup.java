@@ -21,6 +21,7 @@ final class TrackedGroup {
     private final long firstSeen;
 
     private volatile long lastSeen;
+    private volatile long pushedAt;
     private volatile boolean canPush;
     private volatile Optional<TopologyVersion> topology = Optional.empty();
     private volatile Optional<PartialTopology> partialTopology = Optional.empty();
@@ -45,6 +46,7 @@ final class TrackedGroup {
 
     TrackedGroup(long now) {
         firstSeen = now;
+        pushedAt = now;
         lastSeen = now;
     }
 
@@ -125,6 +127,7 @@ final class TrackedGroup {
 
     void pushed(Optional<String> reason) {
         requestedAt = OptionalLong.empty();
+        pushedAt = lastSeen;
         rejection = reason.map(text -> text.substring(0, Math.min(text.length(), MAX_REASON_CHARS)));
         storedByBroker = false;
         if (reason.isEmpty()) {
@@ -163,6 +166,7 @@ final class TrackedGroup {
                         ? Optional.of(Duration.ofNanos(now - requestedAt.getAsLong()))
                         : Optional.empty(),
                 rejection,
+                Duration.ofNanos(now - pushedAt),
                 storedByBroker,
                 partialTopology);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +30,24 @@ final class MemoryFleet {
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
     private record Message(String groupId, byte[] bytes, Member sender) {}
 
-    private final Recording recording;
     private final SplittableRandom random;
-    private final LongSupplier time;
+    private final IntSupplier runningBrokers;
     private final int brokersForWriting;
     private final List<Member> members = new ArrayList<>();
 
     MemoryFleet(Recording recording, SplittableRandom random, LongSupplier time) {
-        this.recording = recording;
+        this(random, () -> recording.truthAt(time.getAsLong()).brokers().size(), brokersForWriting(recording));
+    }
+
+    /** Creates a topic on a broker that never fails. */
+    MemoryFleet() {
+        this(new SplittableRandom(0), () -> 1, 1);
+    }
+
+    private MemoryFleet(SplittableRandom random, IntSupplier runningBrokers, int brokersForWriting) {
         this.random = random;
-        this.time = time;
-        brokersForWriting = brokersForWriting(recording);
+        this.runningBrokers = runningBrokers;
+        this.brokersForWriting = brokersForWriting;
     }
 
     /** Returns how many brokers must run so that proxies can write. One is enough for reading. */
@@ -50,10 +58,6 @@ final class MemoryFleet {
                         .mapToInt(truth -> truth.brokers().size())
                         .max()
                         .orElseThrow());
-    }
-
-    private int runningBrokers() {
-        return recording.truthAt(time.getAsLong()).brokers().size();
     }
 
     /** Returns the way of one process to the topic. It ends with the process. */
@@ -88,10 +92,10 @@ final class MemoryFleet {
         }
 
         private void poll() {
-            pollsWithoutWrites = runningBrokers() < brokersForWriting ? pollsWithoutWrites + 1 : 0;
+            pollsWithoutWrites = runningBrokers.getAsInt() < brokersForWriting ? pollsWithoutWrites + 1 : 0;
             if (pollsWithoutWrites > POLLS_TO_NOTICE_OUTAGE) {
                 receiver.cutOff("This proxy is cut off from the others. Check the brokers.");
-            } else if (runningBrokers() > 0) {
+            } else if (runningBrokers.getAsInt() > 0) {
                 Interest next = receiver.interest();
                 polls++;
                 if (!next.equals(interest) || polls % POLLS_PER_CONFIRMATION == 0) {
@@ -105,7 +109,7 @@ final class MemoryFleet {
         @Override
         public boolean send(String groupId, byte[] message) {
             // The producer accepts a message before it knows that the brokers reject it.
-            if (interest != null && runningBrokers() >= brokersForWriting) {
+            if (interest != null && runningBrokers.getAsInt() >= brokersForWriting) {
                 members.forEach(member -> member.offer(new Message(groupId, message, this)));
             }
             return interest != null;

@@ -117,7 +117,10 @@ public final class GroupCatalog {
     /** Returns the ids of all Streams groups, sorted. Does not block. */
     public List<String> ids() {
         return allIds().stream()
-                .filter(id -> summary(id).isPresent() || view(id).isPresent() || hasPartialTopology(id))
+                .filter(id -> summary(id).isPresent()
+                        || view(id).isPresent()
+                        || hasPartialTopology(id)
+                        || rejection(id).isPresent())
                 .toList();
     }
 
@@ -256,7 +259,11 @@ public final class GroupCatalog {
 
     /** Returns why the latest description of a group was rejected, if it was. Does not block. */
     public Optional<String> rejection(String id) {
-        return view(id).flatMap(GroupView::rejection);
+        if (!shows(id)) {
+            return Optional.empty();
+        }
+        return view(id).flatMap(GroupView::rejection)
+                .or(() -> versions.running().rejectionElsewhere(id, versions.pushedAt(id)));
     }
 
     /** Returns the new version of a group that waits to be deployed or has failed, if there is one. Does not block. */

@@ -37,7 +37,10 @@ final class GroupStates {
         Optional<GroupView> view = catalog.view(id);
         Optional<GroupSummary> summary = catalog.summary(id);
         TopologyState seen = catalog.topologyState(id);
-        if (view.isEmpty() && summary.isEmpty() && seen.topology().isEmpty()) {
+        if (view.isEmpty()
+                && summary.isEmpty()
+                && seen.topology().isEmpty()
+                && catalog.rejection(id).isEmpty()) {
             return Optional.empty();
         }
         DescriptionState state = state(id);
@@ -45,7 +48,7 @@ final class GroupStates {
         return Optional.of(new Group(
                 id,
                 state,
-                view.flatMap(GroupView::rejection)
+                catalog.rejection(id)
                         .map(rejection -> state == DescriptionState.STORED
                                 ? "an earlier description is stored, and the latest one was rejected: " + rejection
                                 : rejection)
@@ -78,7 +81,7 @@ final class GroupStates {
         if (isPushed || origin.equals(Optional.of(Origin.PUBLISHED))) {
             return DescriptionState.STORED;
         }
-        if (view.flatMap(GroupView::rejection).isPresent()) {
+        if (catalog.rejection(id).isPresent()) {
             return DescriptionState.REFUSED;
         }
         if (view.flatMap(GroupView::sinceRequest).isPresent()) {

@@ -3,6 +3,7 @@ package dev.topoxy.filters.coordinator.version;
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
 import dev.topoxy.filters.group.GroupView;
 import dev.topoxy.filters.group.StreamsGroups;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,11 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
     @Override
     public Set<String> members(String groupId) {
         return Set.of();
+    }
+
+    @Override
+    public Optional<String> rejectionElsewhere(String groupId, Instant after) {
+        return Optional.empty();
     }
 
     @Override

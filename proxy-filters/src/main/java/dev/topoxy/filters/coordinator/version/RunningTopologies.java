@@ -2,6 +2,7 @@ package dev.topoxy.filters.coordinator.version;
 
 import dev.topoxy.filters.coordinator.version.SeenTopology.Topics;
 import dev.topoxy.filters.group.GroupView;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -20,6 +21,9 @@ public interface RunningTopologies {
 
     /** Returns what was seen of a group whose clients push no description. */
     Optional<SeenTopology> find(String groupId);
+
+    /** Returns why another proxy has rejected the description of a group after the given time, if one has. */
+    Optional<String> rejectionElsewhere(String groupId, Instant after);
 
     /** Returns the topics that a group is seen to use, if it reads any. */
     Optional<Topics> topics(String groupId);

@@ -68,6 +68,7 @@ public final class TopologyWatcher implements RunningTopologies {
     private final InstantSource clock;
     private final BoundedMap<String, Run> runs;
     private final Shared<SeenTopology> elsewhere;
+    private final RejectedPushes rejections;
     private volatile DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private volatile LiveMetrics metrics = LiveMetrics.NONE;
 
@@ -94,6 +95,7 @@ public final class TopologyWatcher implements RunningTopologies {
         this.committedTopics = committedTopics;
         this.clock = clock;
         this.runs = new BoundedMap<>(share);
+        this.rejections = new RejectedPushes(fleet, streams, clock);
         this.elsewhere = fleet.share(
                 "topology", SeenTopology.class, new Shared.Source<>(() -> List.copyOf(idsHere()), this::here));
     }
@@ -200,6 +202,11 @@ public final class TopologyWatcher implements RunningTopologies {
                 .stream()
                 .map(Member::id)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Optional<String> rejectionElsewhere(String groupId, Instant after) {
+        return rejections.elsewhere(groupId, after);
     }
 
     @Override
