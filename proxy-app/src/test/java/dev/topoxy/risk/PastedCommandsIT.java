@@ -3,10 +3,12 @@ package dev.topoxy.risk;
 import static dev.topoxy.risk.EndangeredApp.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.observe.offset.CleanupPolicy;
+import dev.topoxy.testkit.AuditRun;
 import dev.topoxy.testkit.BrokerSasl;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
@@ -277,6 +279,33 @@ class PastedCommandsIT {
                 .filter(line -> line.contains(app.name))
                 .findFirst()
                 .orElse("");
+    }
+
+    @Test
+    void the_command_of_an_audit_has_its_login_and_does_not_harm_a_topic_of_others() throws Exception {
+        String foreign = "orders-eu-rates-changelog";
+        String doubtful = "orders-eu-weekly-changelog";
+        neighbour.create(foreign);
+        neighbour.create(doubtful, Map.of("cleanup.policy", "delete", "retention.ms", "604800000"));
+
+        JsonNode audited = AuditRun.of(
+                        "--bootstrap-servers",
+                        cluster.bootstrap(),
+                        "--command-config",
+                        login.toString(),
+                        "--applications",
+                        neighbour.name,
+                        "--format",
+                        "json")
+                .json()
+                .at("/applications/0");
+        new OperatorShell(directory, Map.of())
+                .paste(audited.at("/risks/0/command").asText());
+
+        assertThat(audited.at("/risks/0/text").asText()).contains("goes by the name of " + foreign);
+        await("the topic to keep every record").until(() -> policy(foreign).equals(CleanupPolicy.of(Map.of())));
+        assertThat(audited.path("notChecked").toString()).contains(doubtful);
+        assertThat(audited.path("complete").asBoolean(true)).isFalse();
     }
 
     @Test

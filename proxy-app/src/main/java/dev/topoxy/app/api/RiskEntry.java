@@ -5,6 +5,7 @@ import dev.topoxy.filters.monitor.judge.risk.Risk;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,19 @@ public record RiskEntry(
 
     public static RiskEntry of(Risk risk) {
         return of(risk, Optional.empty());
+    }
+
+    /** Returns this entry with its command changed, if it has one. */
+    public RiskEntry mapCommand(UnaryOperator<String> change) {
+        return new RiskEntry(
+                kind,
+                losesData,
+                title,
+                text,
+                topics,
+                deadline,
+                command == null ? null : change.apply(command),
+                ifIntended);
     }
 
     static RiskEntry of(Risk risk, Optional<String> ifIntended) {

@@ -7,6 +7,7 @@ import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.monitor.ClusterAudit;
+import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.judge.risk.Risk;
 import dev.topoxy.filters.monitor.model.discovery.BrokerClientConnector;
 import dev.topoxy.filters.monitor.model.discovery.Brokers;
@@ -81,11 +82,16 @@ final class AuditCommand extends Command {
         Set<Risk.Kind> ignored = ignored(options);
         Set<String> wanted = list(options, APPLICATIONS);
         ClusterConfig cluster = cluster(options, environment);
+        Optional<String> login =
+                Optional.ofNullable(options.getOptionValue(CommandLineSetting.COMMAND_CONFIG.option()));
         MutedLog log = new MutedLog(environment);
         AuditReport report;
         try {
             report = AuditReport.of(
-                    audit(cluster, wanted), ignored, ModelClock.SYSTEM.instant().truncatedTo(ChronoUnit.SECONDS));
+                    audit(cluster, wanted),
+                    ignored,
+                    ModelClock.SYSTEM.instant().truncatedTo(ChronoUnit.SECONDS),
+                    command -> ShellCommand.connecting(command, cluster.access().bootstrapServers(), login));
         } finally {
             log.restore();
         }

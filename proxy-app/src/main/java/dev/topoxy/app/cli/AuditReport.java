@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ record AuditReport(
             List<RiskEntry> risks,
             List<NotCheckedEntry> notChecked) {
 
-        private static Entry of(Audited audited) {
+        private static Entry of(Audited audited, UnaryOperator<String> connecting) {
             Application application = audited.application();
             GroupOffsets offsets = application.offsets();
             RiskReport report = audited.risks();
@@ -90,7 +91,9 @@ record AuditReport(
                     offsets.lag().isPresent() ? null : whyLagUnknown(offsets, isAnswered),
                     isAnswered && unchecked.isEmpty() && !offsets.incomplete(),
                     unchecked,
-                    report.risks().stream().map(RiskEntry::of).toList(),
+                    report.risks().stream()
+                            .map(risk -> RiskEntry.of(risk).mapCommand(connecting))
+                            .toList(),
                     report.notChecked().stream().map(NotCheckedEntry::of).toList());
         }
 
@@ -106,11 +109,16 @@ record AuditReport(
         }
     }
 
-    static AuditReport of(ClusterAudit audit, Set<Risk.Kind> ignored, Instant time) {
+    /**
+     * Returns the report.
+     *
+     * @param connecting gives a shell command the address and the login of the audit
+     */
+    static AuditReport of(ClusterAudit audit, Set<Risk.Kind> ignored, Instant time, UnaryOperator<String> connecting) {
         List<Entry> entries = audit.applications().stream()
                 .map(each -> new Audited(each.application(), each.risks().without(ignored::contains)))
                 .sorted(WORST_FIRST)
-                .map(Entry::of)
+                .map(each -> Entry.of(each, connecting))
                 .toList();
         return new AuditReport(
                 time,

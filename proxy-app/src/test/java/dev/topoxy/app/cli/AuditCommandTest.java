@@ -77,7 +77,7 @@ class AuditCommandTest {
                 .map(name -> new ClusterAudit.Audited(
                         Application.builder(name, Instant.EPOCH).build(), new RiskReport(List.of(), List.of(omitted))))
                 .toList();
-        return AuditReport.of(new ClusterAudit(applications, List.of()), ignored, Instant.EPOCH);
+        return AuditReport.of(new ClusterAudit(applications, List.of()), ignored, Instant.EPOCH, command -> command);
     }
 
     @ParameterizedTest

@@ -289,7 +289,7 @@ public record Problem(
     }
 
     /** Returns this problem with a line of commands, unless it is anything but a sequence of {@link ShellCommand}s. */
-    Problem withCommands(Optional<String> line) {
+    public Problem withCommands(Optional<String> line) {
         return toBuilder().command(line.flatMap(ShellCommand::rebuild)).build();
     }
 

@@ -101,6 +101,9 @@ final class CleanupRules {
         boolean expiresAnyway = requested
                 .filter(policy -> policy.compacts() && policy.retention().isPresent())
                 .isPresent();
+        // The settings only show the kind of store if Kafka Streams has chosen them.
+        boolean isOfWindows =
+                hasRetentionOfWindows && (isJoin || (actual.compacts() && settings.hasOwnTimestampType()));
         if (!actual.compacts() && !mayRetainDuplicates && !expiresAnyway) {
             inspection.found(Risk.of(
                             Kind.CHANGELOG_NOT_COMPACTED,
@@ -115,7 +118,7 @@ final class CleanupRules {
                 ? keepsLess(actual, requested.get())
                 : actual.retentionBytes().isPresent()) {
             changelogExpires(topic, actual, requested);
-        } else if (requested.isEmpty() && !(hasRetentionOfWindows && (actual.compacts() || isJoin))) {
+        } else if (requested.isEmpty() && !isOfWindows) {
             inspection.omit(
                     UNKNOWN_STORE,
                     List.of(topic),

@@ -17,9 +17,11 @@ import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,6 +38,8 @@ public final class RiskChecks implements AutoCloseable {
     private final QueryBudget budget;
     private final Optional<SidecarFacts> sidecars;
     private final List<RiskQuestions> questions = new ArrayList<>();
+    private final Set<String> notedBorrowed = new HashSet<>();
+    private volatile Set<String> borrowed = Set.of();
 
     /**
      * Creates checks that know no facts until they are updated.
@@ -67,9 +71,12 @@ public final class RiskChecks implements AutoCloseable {
                 applications.stream().map(each -> RiskQuestions.of(each, facts)).toList();
         facts.updateRequestedTopics(questions.get());
         facts.update(questions.get());
+        Set<String> borrowed =
+                applications.stream().flatMap(StorageRules::borrowedTopics).collect(Collectors.toSet());
         return applications.stream()
                 .collect(Collectors.toMap(
-                        Application::name, each -> settled(RiskRules.apply(each, ClientSettings.NONE, facts))));
+                        Application::name,
+                        each -> settled(RiskRules.apply(each, ClientSettings.NONE, facts, borrowed))));
     }
 
     private static RiskReport settled(RiskReport report) {
@@ -89,6 +96,7 @@ public final class RiskChecks implements AutoCloseable {
 
     /** Notes what an application needs for the next {@link #askBrokers}. Only one thread may call these two. */
     public void note(Application application) {
+        StorageRules.borrowedTopics(application).forEach(notedBorrowed::add);
         RiskQuestions its = RiskQuestions.of(application, facts);
         if (!its.subjects().isEmpty()) {
             sidecars.ifPresent(others -> others.exchange(its));
@@ -100,6 +108,8 @@ public final class RiskChecks implements AutoCloseable {
     public void askBrokers() {
         List<RiskQuestions> all = List.copyOf(questions);
         questions.clear();
+        borrowed = Set.copyOf(notedBorrowed);
+        notedBorrowed.clear();
         boolean mayAsk = budget.allows(QueryBudget.Priority.PROXIED)
                 && sidecars.filter(SidecarFacts::awaitsOthers).isEmpty();
         if (mayAsk && asker.isIdle() && !all.isEmpty()) {
@@ -118,7 +128,7 @@ public final class RiskChecks implements AutoCloseable {
 
     /** Returns the risks of an application, as far as the facts are known. Thread-safe; does not block. */
     public RiskReport report(Application application) {
-        return RiskRules.apply(application, clients.apply(application.name()), facts);
+        return RiskRules.apply(application, clients.apply(application.name()), facts, borrowed);
     }
 
     /** Returns whether a changelog that starts later or ends earlier than it did lacks records that its store needs. */

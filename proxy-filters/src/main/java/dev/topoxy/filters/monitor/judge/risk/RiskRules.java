@@ -4,6 +4,7 @@ import dev.topoxy.filters.monitor.judge.risk.NotChecked.Cause;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
 import java.util.List;
+import java.util.Set;
 
 /** Finds the risks that an application has at one time. The rules have no state, and ask nobody. */
 final class RiskRules {
@@ -14,7 +15,12 @@ final class RiskRules {
 
     private RiskRules() {}
 
-    static RiskReport apply(Application application, ClientSettings clients, RiskFacts facts) {
+    /**
+     * Returns the risks.
+     *
+     * @param borrowed the {@link StorageRules#borrowedTopics} of all applications
+     */
+    static RiskReport apply(Application application, ClientSettings clients, RiskFacts facts, Set<String> borrowed) {
         Inspection inspection = new Inspection(application, clients, facts);
         ExpiryRules.unreadRecords(inspection);
         ClientRules.isolation(inspection);
@@ -24,7 +30,7 @@ final class RiskRules {
             ReplicationRules.apply(inspection);
             ClientRules.purges(inspection);
             StorageRules.failover(inspection);
-            StorageRules.unusedTopics(inspection);
+            StorageRules.unusedTopics(inspection, borrowed);
         }
         if (application.discovered().isPresent()) {
             inspection.omit(

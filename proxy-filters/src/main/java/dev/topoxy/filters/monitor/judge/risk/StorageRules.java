@@ -4,8 +4,10 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
+import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
 import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +94,16 @@ final class StorageRules {
                                 .isPresent());
     }
 
-    static void unusedTopics(Inspection inspection) {
+    /** Returns the topics that an application reads or writes, and that are named like the internal ones of another. */
+    static Stream<String> borrowedTopics(Application application) {
+        return Stream.concat(
+                        application.topicUse().uses().stream().map(TopicUse.Use::topic),
+                        application.offsets().partitions().stream().map(PartitionOffsets::topic))
+                .filter(topic -> (topic.endsWith("-changelog") || InternalTopics.looksInternal(topic))
+                        && !application.isInternal(topic));
+    }
+
+    static void unusedTopics(Inspection inspection, Set<String> borrowed) {
         if (!runsKnownVersion(inspection)) {
             return;
         }
@@ -101,7 +112,7 @@ final class StorageRules {
         for (String topic : new TreeSet<>(inspection
                 .need(inspection.facts().topicsWithPrefix(name), Kind.UNUSED_TOPICS)
                 .orElse(Set.of()))) {
-            if (!isUnused(inspection, topic)) {
+            if (borrowed.contains(topic) || !isUnused(inspection, topic)) {
                 continue;
             }
             String suffix = topic.substring(name.length() + 1);

@@ -23,6 +23,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Asks about topics with Kafka's admin client. */
 @NullMarked
@@ -63,8 +64,8 @@ final class AdminTopicQueries implements TopicQueries {
         required(config, TopicConfig.CLEANUP_POLICY_CONFIG);
         return new LogSettings(
                 CleanupPolicy.of(values),
-                required(config, TopicConfig.RETENTION_MS_CONFIG).source()
-                        == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG,
+                isOwn(required(config, TopicConfig.RETENTION_MS_CONFIG)),
+                isOwn(config.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)),
                 Optional.ofNullable(values.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
                         .map(Integer::valueOf),
                 Optional.ofNullable(values.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))
@@ -72,6 +73,10 @@ final class AdminTopicQueries implements TopicQueries {
                 Boolean.parseBoolean(values.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
                 Optional.ofNullable(values.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
                         .map(Integer::valueOf));
+    }
+
+    private static boolean isOwn(@Nullable ConfigEntry setting) {
+        return setting != null && setting.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
     }
 
     /** Fails the answer if a managed service hides the setting. */

@@ -127,7 +127,9 @@ class RiskChecksTest {
         KSTREAM-OUTEROTHER-0000000005-store      | cleanup.policy=delete retention.ms=86520000              |                         | false
         paid-outer-other-join-store              | cleanup.policy=delete retention.ms=86520000              |                         | false
         duplicates                               | cleanup.policy=delete retention.ms=86520000              |                         | true
-        windows                                  | cleanup.policy=compact,delete retention.ms=86520000      |                         | false
+        windows                                  | cleanup.policy=compact,delete retention.ms=86520000 message.timestamp.type=CreateTime | | false
+        made-by-hand                             | cleanup.policy=compact,delete retention.ms=604800000     |                         | true
+        made-by-hand                             | cleanup.policy=delete retention.ms=604800000             |                         | true
         windows                                  | cleanup.policy=compact,delete                            |                         | true
         windows                                  | cleanup.policy=compact,delete retention.bytes=1000       | CHANGELOG_EXPIRES       | false
         """)
@@ -402,6 +404,21 @@ class RiskChecksTest {
             assertThat(risk.command()).isEqualTo(ShellCommand.SHOW_END_OFFSETS.with(generated));
         });
         assertThat(report.notChecked()).flatExtracting(NotChecked::topics).containsExactly("shop-old-changelog");
+    }
+
+    @Test
+    void a_topic_that_another_application_reads_is_not_unused() {
+        String old = "shop-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog";
+        brokers.configs.put(old, config("cleanup.policy=compact"));
+        Application shop = classic("shop").build();
+        assertThat(kinds(classic("shop"))).containsExactly(Kind.UNUSED_TOPICS);
+
+        checks.note(classic("reader")
+                .offsets(Offsets.group(Offsets.partition(old, 0, 1, 1, NOW, NOW)))
+                .build());
+        diagnose(shop, 1);
+
+        assertThat(checks.report(shop).risks()).isEmpty();
     }
 
     @Test

@@ -72,6 +72,7 @@ final class StubbedTopics implements BrokerQueries, TopicQueries {
             return new LogSettings(
                     CleanupPolicy.of(all),
                     own.containsKey("retention.ms"),
+                    own.containsKey("message.timestamp.type"),
                     Optional.ofNullable(all.get("min.insync.replicas")).map(Integer::valueOf),
                     Optional.of(false),
                     all.containsKey("remote.storage.enable"),
