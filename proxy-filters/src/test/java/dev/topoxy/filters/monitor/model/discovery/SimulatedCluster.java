@@ -18,6 +18,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -81,6 +86,11 @@ final class SimulatedCluster implements Brokers, BrokerQueries {
         ApiMessage request = builder.build().data();
         if (request instanceof DescribeGroupsRequestData describe) {
             return type.cast(describe(describe.groups()));
+        } else if (request instanceof DescribeClusterRequestData) {
+            return type.cast(new DescribeClusterResponseData()
+                    .setClusterAuthorizedOperations(1 << AclOperation.DESCRIBE.code()));
+        } else if (request instanceof DescribeAclsRequestData) {
+            return type.cast(new DescribeAclsResponseData());
         }
         return type.cast(request instanceof MetadataRequestData metadata ? metadata(metadata) : list());
     }
