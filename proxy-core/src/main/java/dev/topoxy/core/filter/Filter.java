@@ -53,6 +53,14 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
         return true;
     }
 
+    /**
+     * Returns whether {@link #handle} passes each request on at once and unchanged. If all filters of an API do, observers
+     * see it as if it were relayed. That includes field observers.
+     */
+    default boolean onlyChangesResponses() {
+        return false;
+    }
+
     /** Returns observers of the same connection that share state with this filter. Called once. */
     default List<Observer> observers() {
         return List.of();

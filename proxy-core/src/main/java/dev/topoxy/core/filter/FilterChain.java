@@ -74,6 +74,11 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
     }
 
     @Override
+    public boolean onlyChangesResponses() {
+        return filters.stream().allMatch(Filter::onlyChangesResponses);
+    }
+
+    @Override
     public int maxRequestBytes() {
         return last().maxRequestBytes();
     }
@@ -103,6 +108,9 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
         public <R extends ApiMessage> CompletableFuture<R> proceed(ApiMessage request) {
             if (next < filters.size()) {
                 return (CompletableFuture<R>) filters.get(next).handle(request, new Link(call, next + 1));
+            }
+            if (onlyChangesResponses()) {
+                return TappedCall.proceed(call, request, observers);
             }
             return call.<R>proceed(request).thenApply(response -> {
                 observers.exchanged(apiKey(), request, response, context());

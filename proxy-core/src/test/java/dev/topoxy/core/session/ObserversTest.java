@@ -3,6 +3,7 @@ package dev.topoxy.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.Feature;
@@ -30,6 +31,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -84,6 +86,29 @@ class ObserversTest extends AbstractFilteredRelayTest {
         @Override
         public void elementEnded(Field array, Exchange exchange) {
             action.accept(exchange);
+        }
+    }
+
+    /** Hides the error of a heartbeat from the client. */
+    private static final class Forgiving implements Filter<HeartbeatRequestData, HeartbeatResponseData> {
+        @Override
+        public ApiKeys apiKey() {
+            return ApiKeys.HEARTBEAT;
+        }
+
+        @Override
+        public boolean runsBeforeLogin() {
+            return true;
+        }
+
+        @Override
+        public boolean onlyChangesResponses() {
+            return true;
+        }
+
+        @Override
+        public CompletableFuture<HeartbeatResponseData> handle(HeartbeatRequestData request, Call call) {
+            return call.<HeartbeatResponseData>proceed(request).thenApply(response -> response.setErrorCode((short) 0));
         }
     }
 
@@ -158,6 +183,29 @@ class ObserversTest extends AbstractFilteredRelayTest {
                             .setErrorCode(REBALANCING)
                             .setThrottleTimeMs(REBALANCING));
             assertThat(seen).containsExactly("g12 27");
+        }
+    }
+
+    @Test
+    void field_observers_see_the_response_of_the_broker_behind_a_filter_that_only_changes_responses() throws Exception {
+        Field error = Field.inResponse(ApiKeys.HEARTBEAT, "error_code");
+        FieldSelection selection = FieldSelection.of(error);
+        Observer fields = new FieldObserver() {
+            @Override
+            public FieldSelection selection() {
+                return selection;
+            }
+
+            @Override
+            public void responseEnded(Exchange exchange) {
+                seen.add("field " + exchange.number(error));
+            }
+        };
+        try (ScriptedBroker broker = rebalancing();
+                TestProxy proxy = proxy(broker, List.of(new Forgiving()), fields, recorder());
+                Wire client = proxy.connect()) {
+            assertThat(errorOf(client.send(heartbeat(1)).read())).isZero();
+            assertThat(seen).containsExactly("field 27", "g 27");
         }
     }
 
