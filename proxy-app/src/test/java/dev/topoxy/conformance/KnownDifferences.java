@@ -86,6 +86,24 @@ final class KnownDifferences {
                     ANY,
                     ANY),
             Known.of(
+                    "The proxy repeats a member's assignment on a new connection, in case it was lost (`streams.repairs`).",
+                    "repair-heartbeat-on-a-new-connection",
+                    "/02 StreamsGroupHeartbeat v1/(active|standby|warmup)Tasks",
+                    "null",
+                    "\\[.*"),
+            Known.of(
+                    "The proxy lets a removed stream thread retry OffsetFetch instead of failing (`streams.repairs`).",
+                    "repair-offset-fetch-of-a-stream-thread",
+                    "/02 OffsetFetch v9/groups/0/errorCode",
+                    "25",
+                    "14"),
+            Known.of(
+                    "The proxy fences a member that joins with an epoch, so that it joins again (`streams.repairs`).",
+                    "repair-join-with-an-epoch",
+                    "/01 StreamsGroupHeartbeat v1/errorCode",
+                    "42",
+                    "110"),
+            Known.of(
                     "The proxy has the size limit of the KIP. Kafka 4.4 has none.",
                     "wire-push-larger-than-the-limit",
                     "/02 StreamsGroupTopologyDescriptionUpdate v0/.*",

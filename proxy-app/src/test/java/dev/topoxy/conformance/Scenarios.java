@@ -16,6 +16,7 @@ final class Scenarios {
                         PushScenarios.all(),
                         ShapeScenarios.all(),
                         HeartbeatScenarios.all(),
+                        RepairScenarios.all(),
                         DescribeScenarios.all(),
                         DeleteScenarios.all(),
                         OtherGroupScenarios.all(),

@@ -15,11 +15,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.awaitility.Awaitility;
 
 /**
@@ -50,9 +55,13 @@ public final class BreakpointLink implements AutoCloseable {
         }
     }
 
+    private record Cut(
+            String clientId, Predicate<StreamsGroupHeartbeatResponseData> response, CompletableFuture<Void> done) {}
+
     private final int targetPort;
     private final ServerSocket listener;
     private final List<Breakpoint> breakpoints = new CopyOnWriteArrayList<>();
+    private final List<Cut> cuts = new CopyOnWriteArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "breakpoint-link");
@@ -88,6 +97,13 @@ public final class BreakpointLink implements AutoCloseable {
     /** Stops a connection at the response to the last of these requests, after the broker has handled it. */
     public Breakpoint atResponse(String clientId, ApiKeys... requests) {
         return add(new Breakpoint(clientId, List.of(requests), true));
+    }
+
+    /** Closes a connection instead of forwarding the next heartbeat response that matches. Completes when it has. */
+    public CompletableFuture<Void> cutAt(String clientId, Predicate<StreamsGroupHeartbeatResponseData> response) {
+        Cut cut = new Cut(clientId, response, new CompletableFuture<>());
+        cuts.add(cut);
+        return cut.done();
     }
 
     private Breakpoint add(Breakpoint breakpoint) {
@@ -136,6 +152,7 @@ public final class BreakpointLink implements AutoCloseable {
         private final Socket server;
         private final Map<Breakpoint, Integer> matched = new HashMap<>();
         private final Map<Integer, Breakpoint> stoppedResponses = new ConcurrentHashMap<>();
+        private final Map<Integer, RequestHeader> heartbeats = new ConcurrentHashMap<>();
 
         Connection(Socket client, Socket server) throws IOException {
             this.client = client;
@@ -155,6 +172,9 @@ public final class BreakpointLink implements AutoCloseable {
             String clientId = StandardCharsets.UTF_8
                     .decode(request.slice(10, Math.max(0, request.getShort(8))))
                     .toString();
+            if (api == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
+                heartbeats.put(correlationId, RequestHeader.parse(request.duplicate()));
+            }
             for (Breakpoint each : List.copyOf(breakpoints)) {
                 int next = matched.getOrDefault(each, 0);
                 if (!clientId.startsWith(each.clientId) || each.requests.get(next) != api) {
@@ -177,7 +197,25 @@ public final class BreakpointLink implements AutoCloseable {
             if (breakpoint != null) {
                 breakpoint.reached = true;
             }
-            return breakpoint != null;
+            return breakpoint != null || tryCut(response);
+        }
+
+        private boolean tryCut(ByteBuffer response) {
+            RequestHeader request = heartbeats.remove(response.getInt(0));
+            if (request == null) {
+                return false;
+            }
+            var heartbeat = (StreamsGroupHeartbeatResponseData)
+                    AbstractResponse.parseResponse(response, request).data();
+            for (Cut cut : cuts) {
+                if (request.clientId().startsWith(cut.clientId())
+                        && cut.response().test(heartbeat)) {
+                    end();
+                    cut.done().complete(null);
+                    return cuts.remove(cut);
+                }
+            }
+            return false;
         }
 
         /** Forwards messages until one side closes the connection. Discards them after a stop. */

@@ -60,12 +60,13 @@ public final class ClusterModel implements Feature, AutoCloseable {
         coordinator.configure(descriptions);
         if (isPlainRelay) {
             stopMonitor();
-            features = Feature.NONE;
+            features = coordinator.repairs();
             applications = Optional.empty();
             return;
         }
         monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
         features = Feature.inOrder(List.of(
+                coordinator.repairs(),
                 coordinator.admission(this::inputs),
                 monitor.map(Feature.class::cast).orElse(Feature.NONE),
                 coordinator.descriptions()));

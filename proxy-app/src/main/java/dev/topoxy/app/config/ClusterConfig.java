@@ -17,6 +17,7 @@ import java.util.Optional;
  *
  * @param access how Topoxy's own Kafka clients reach the cluster
  * @param maxConnections the maximum number of client connections, or 0 for no limit
+ * @param repairs whether Topoxy repairs faults of the streams protocol
  * @param topologyDescription empty if topology descriptions are disabled
  * @param topologyChanges deployments of changed topologies
  * @param openLineage the data catalog that gets descriptions, if any
@@ -33,6 +34,7 @@ public record ClusterConfig(
         UpstreamSettings upstream,
         KafkaAccess access,
         int maxConnections,
+        boolean repairs,
         Optional<TopologyDescriptionSettings> topologyDescription,
         TopologyChangeSettings topologyChanges,
         Optional<OpenLineageSettings> openLineage,

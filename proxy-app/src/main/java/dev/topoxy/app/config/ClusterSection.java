@@ -66,6 +66,12 @@ final class ClusterSection {
             "0",
             "Maximum number of open client connections to this cluster. `0` means no limit.");
 
+    private static final ConfigKey<Boolean> REPAIRS = ConfigKey.of(
+            "streams.repairs",
+            Types.BOOLEAN,
+            "true",
+            "Whether Topoxy [repairs](operations.md#repairs-of-the-streams-protocol) faults that a broken connection"
+                    + " causes with `group.protocol=streams`, such as a lost assignment.");
     static final ConfigKey<Boolean> MONITOR = ConfigKey.of(
             "monitor.applications",
             Types.BOOLEAN,
@@ -169,6 +175,7 @@ final class ClusterSection {
                     LISTEN,
                     ADVERTISED,
                     MAX_CONNECTIONS,
+                    REPAIRS,
                     MONITOR,
                     QUERIES,
                     DISCOVER,
@@ -210,6 +217,7 @@ final class ClusterSection {
         }
         Optional<ListenSettings> listener = readListener(cluster, listen, advertised);
         int maxConnections = cluster.getOrDefault(MAX_CONNECTIONS);
+        boolean repairs = cluster.getOrDefault(REPAIRS);
         boolean monitors = cluster.getOrDefault(MONITOR);
         boolean queries = monitors && cluster.getOrDefault(QUERIES);
         boolean discover = monitors && cluster.getOrDefault(DISCOVER);
@@ -243,6 +251,7 @@ final class ClusterSection {
                         upstream,
                         access,
                         maxConnections,
+                        repairs,
                         descriptions,
                         changes,
                         openLineage,

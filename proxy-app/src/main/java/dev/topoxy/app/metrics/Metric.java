@@ -221,6 +221,13 @@ public enum Metric {
             "Finished deployments of changed topologies by result: `completed`, `refused` or `expired`.",
             "cluster",
             "result"),
+    STREAMS_REPAIRS(
+            "topoxy_streams_repairs",
+            Kind.COUNTER,
+            "Responses that a repair of the streams protocol has changed: `assignment`, `offset_fetch` or `join`. An"
+                    + " assignment is repeated after each reconnect, even if it was not lost.",
+            "cluster",
+            "repair"),
     APPLICATION_PROBLEMS(
             "topoxy_application_problems",
             Kind.GAUGE,

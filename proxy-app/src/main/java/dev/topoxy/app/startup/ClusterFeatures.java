@@ -40,6 +40,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     private record Wiring(
             ClusterFeatures cluster,
             Optional<TopologyDescriptionSettings> descriptions,
+            boolean repairs,
             boolean monitors,
             Optional<Duration> interval)
             implements Feature {
@@ -113,7 +114,7 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
                 next.listen(),
                 next.upstream(),
                 next.maxConnections(),
-                new Wiring(this, next.topologyDescription(), next.monitors(), interval(next)),
+                new Wiring(this, next.topologyDescription(), next.repairs(), next.monitors(), interval(next)),
                 relayMetrics.map(RelayListener.class::cast).orElse(RelayListener.NONE));
     }
 

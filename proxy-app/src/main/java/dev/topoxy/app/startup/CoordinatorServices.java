@@ -4,6 +4,7 @@ import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.MetricSource;
+import dev.topoxy.app.metrics.RepairMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
@@ -40,6 +41,7 @@ final class CoordinatorServices implements AutoCloseable {
 
     /** Switches to the store that was started for a configuration. Returns empty if descriptions are turned off. */
     Optional<CoordinatorSettings> prepare(ClusterConfig config) {
+        coordinator.repairs().setEnabled(config.repairs());
         store.settle(config.serviceSetup());
         kafkaStore(config).ifPresent(kafka -> kafka.askForClusterId(config.upstream()));
         return config.topologyDescription()
@@ -56,6 +58,7 @@ final class CoordinatorServices implements AutoCloseable {
 
     List<MetricSource> metrics() {
         List<MetricSource> metrics = new ArrayList<>();
+        metrics.add(new RepairMetrics(cluster, coordinator.repairs()));
         if (coordinator.hasStore()) {
             metrics.add(topologyMetrics);
             metrics.add(new DeploymentMetrics(cluster, coordinator.deployments()));

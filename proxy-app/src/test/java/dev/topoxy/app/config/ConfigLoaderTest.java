@@ -58,6 +58,7 @@ class ConfigLoaderTest {
                         UpstreamSettings.plain(List.of(new HostPort("b1", 9092), new HostPort("b2", 9092))),
                         KafkaAccess.plain("b1:9092,b2:9092"),
                         0,
+                        true,
                         Optional.of(TopologyDescriptionSettings.memory()),
                         TopologyChangeSettings.OFF,
                         Optional.empty(),
@@ -167,6 +168,7 @@ class ConfigLoaderTest {
                                         Optional.empty(),
                                         new ClientPlugins(directory.resolve("jars"))),
                                 27,
+                                true,
                                 Optional.of(new TopologyDescriptionSettings(
                                         "com.example.Plugin",
                                         Optional.of(directory.resolve("jars")),
@@ -217,6 +219,7 @@ class ConfigLoaderTest {
                                 UpstreamSettings.plain(List.of(new HostPort("c", 9092))),
                                 KafkaAccess.plain("c:9092"),
                                 0,
+                                true,
                                 Optional.empty(),
                                 TopologyChangeSettings.OFF,
                                 Optional.empty(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.repair.StreamsRepairs;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.filters.monitor.observe.offset.QueryBudget;
 import dev.topoxy.filters.monitor.observe.telemetry.DropReason;
@@ -50,6 +51,7 @@ class MetricsReferenceTest {
         TelemetryMetrics telemetry = new TelemetryMetrics("main");
         telemetry.pushDropped(DropReason.MALFORMED);
         metrics.add(telemetry);
+        metrics.add(new RepairMetrics("main", new StreamsRepairs()));
         metrics.add(new QueryMetrics("main", new QueryBudget(System::nanoTime)));
         metrics.add(new WebhookMetrics(
                 "main", new Webhooks("main", Optional::empty, HeapShare.unlimited(), TaskRunner.SYSTEM)));

@@ -32,6 +32,11 @@ public interface ClientConnection {
      */
     boolean isJavaClient();
 
+    /** Returns whether the client's latest request is part of a login, which a request of the proxy would break. */
+    default boolean isLoggingIn() {
+        return false;
+    }
+
     /** Returns the connection's event loop. */
     EventExecutor eventLoop();
 

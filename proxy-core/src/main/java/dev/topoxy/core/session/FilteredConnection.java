@@ -253,6 +253,11 @@ final class FilteredConnection implements ClientConnection {
     }
 
     @Override
+    public boolean isLoggingIn() {
+        return loggingIn;
+    }
+
+    @Override
     public EventLoop eventLoop() {
         return session.eventLoop();
     }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.coordinator;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.repair.StreamsRepairs;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.JoinedTopologies;
 import dev.topoxy.filters.coordinator.version.RunningTopologies;
@@ -21,8 +22,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Assembles what Topoxy does in place of the group coordinator of one cluster: topology descriptions (KIP-1331) and
- * reviewed deployments. It has a heap share of its own, and needs nothing of the monitor.
+ * Assembles what Topoxy does in place of the group coordinator of one cluster: topology descriptions (KIP-1331), reviewed
+ * deployments and repairs of the streams protocol. It has a heap share of its own, and needs nothing of the monitor.
  *
  * <p>One thread configures it. What it returns is thread-safe, and keeps the settings that it was created with.
  */
@@ -35,6 +36,7 @@ public final class Coordinator {
     private final ModelClock clock;
     private final StreamsGroups groups;
     private final RollingDeployments deployments;
+    private final StreamsRepairs repairs = new StreamsRepairs();
 
     private Optional<CoordinatorSettings> settings = Optional.empty();
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
@@ -65,8 +67,13 @@ public final class Coordinator {
         settings = next;
     }
 
+    /** Returns the repairs, which also work without a store. They come first, to see what the client receives. */
+    public StreamsRepairs repairs() {
+        return repairs;
+    }
+
     /**
-     * Returns what decides who becomes a member. It comes first, because no later filter may see the members that wait
+     * Returns what decides who becomes a member. It comes next, because no later filter may see the members that wait
      * with a changed topology.
      *
      * @param inputsOfGroup returns the topics that a group is known to read, for the advice in the log

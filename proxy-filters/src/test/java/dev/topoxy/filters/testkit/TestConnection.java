@@ -29,6 +29,8 @@ public abstract class TestConnection implements ClientConnection {
     private final ConnectionId id = new ConnectionId("c" + connections.incrementAndGet());
 
     private Optional<Broker> broker = Optional.of(brokerWithId(1));
+    private EventExecutor eventLoop = ImmediateEventExecutor.INSTANCE;
+    private boolean loggingIn;
 
     /** Returns a broker of tests and replays, with an address such as {@code kafka-2:9092}. */
     public static Broker brokerWithId(int id) {
@@ -38,6 +40,15 @@ public abstract class TestConnection implements ClientConnection {
     /** Makes the connection lead to another broker than 1. Call it before the first request. */
     public final void leadTo(int nodeId) {
         broker = Optional.of(brokerWithId(nodeId));
+    }
+
+    /** Replaces the event loop, for filters that schedule tasks. */
+    public final void runOn(EventExecutor other) {
+        eventLoop = other;
+    }
+
+    public final void startLogin() {
+        loggingIn = true;
     }
 
     abstract BrokerApis apis();
@@ -84,7 +95,12 @@ public abstract class TestConnection implements ClientConnection {
 
     @Override
     public final EventExecutor eventLoop() {
-        return ImmediateEventExecutor.INSTANCE;
+        return eventLoop;
+    }
+
+    @Override
+    public final boolean isLoggingIn() {
+        return loggingIn;
     }
 
     @Override
