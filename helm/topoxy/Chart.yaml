@@ -1,6 +1,6 @@
 apiVersion: v2
 name: topoxy
-description: A Kafka proxy that shows what your Kafka Streams applications are doing
+description: A Kafka proxy that adds topology descriptions (KIP-1331), and monitors Streams applications
 type: application
 version: 0.2.0
 appVersion: 0.2.0
