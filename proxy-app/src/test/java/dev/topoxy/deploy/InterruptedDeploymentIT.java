@@ -91,10 +91,6 @@ class InterruptedDeploymentIT {
             if (!step.isOldVersionRunning() || old.size() > 1) {
                 old.get(0).close();
             }
-            if (old.size() > 1) {
-                // Brokers do not repeat an assignment that was lost, so the fault must not come while tasks move.
-                orders.awaitProgress();
-            }
             breakpoint.ifPresent(Breakpoint::awaitReached);
             orders.produce();
         }
@@ -173,8 +169,7 @@ class InterruptedDeploymentIT {
             case BEFORE_THE_RESET -> Optional.of(link.atRequest(clientId, reset, reset));
             case AFTER_THE_RESET -> Optional.of(link.atResponse(clientId, reset, reset));
             case AFTER_THE_JOIN -> Optional.of(link.atResponse(clientId, reset, reset, heartbeat));
-            // Not at the response, which may contain the tasks: brokers do not repeat an assignment that was lost.
-            case FIRST_TASKS -> Optional.of(link.atRequest(clientId, reset, reset, heartbeat, heartbeat));
+            case FIRST_TASKS -> Optional.of(link.atResponse(clientId, reset, reset, heartbeat, heartbeat));
         };
     }
 

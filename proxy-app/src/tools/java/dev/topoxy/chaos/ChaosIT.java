@@ -28,7 +28,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,7 +93,6 @@ class ChaosIT {
             try {
                 long end = System.nanoTime() + DURATION.toNanos();
                 do {
-                    awaitAssigned(List.of(app, another));
                     numbers.awaitProgress(BATCH);
                     transactions.awaitProgress(BATCH);
                     chaos.round();
@@ -157,23 +155,6 @@ class ChaosIT {
                 }
             }
         }
-    }
-
-    /**
-     * Waits until no task is moving. A 4.3 broker sends a new assignment of a streams group only once. If a failure takes
-     * that response, the task never runs, with or without a proxy.
-     */
-    private static void awaitAssigned(List<StreamsApp> apps) {
-        Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-            List<Integer> tasks = apps.stream().map(ChaosIT::activeTasks).toList();
-            assertThat(tasks).as("tasks of the instances").containsExactlyInAnyOrder(1, PARTITIONS - 1);
-        });
-    }
-
-    private static int activeTasks(StreamsApp app) {
-        return app.streams().metadataForLocalThreads().stream()
-                .mapToInt(thread -> thread.activeTasks().size())
-                .sum();
     }
 
     /** Waits until the application has processed the numbers that have been written so far. */
