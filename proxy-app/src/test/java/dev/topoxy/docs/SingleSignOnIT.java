@@ -28,6 +28,7 @@ class SingleSignOnIT {
 
     private static final String DOCUMENT = "docs/security.md";
     private static final String GROUPS = "api/v1/clusters/main/groups/";
+    private static final String ALERT_LINK = "#/main/applications/shared-rates";
     private static final String TOKEN = "token-of-the-administrator";
 
     /** What a caller would send to pose as an administrator. */
@@ -115,16 +116,20 @@ class SingleSignOnIT {
                 + " http://127.0.0.1:9190/" + GROUPS + application + "/topology");
     }
 
-    /** Signs in at Keycloak's form in a new browser, and waits for the overview. */
+    /** Follows the link of an alert through Keycloak's form in a new browser, and then opens the overview. */
     private static Browser signIn(String user) throws IOException {
         Browser browser = Browser.start(home).orElseGet(() -> abort("Chromium is not installed"));
         try {
-            browser.open(shell.resolve("https://topoxy.example.com/"));
+            browser.open(shell.resolve("https://topoxy.example.com/" + ALERT_LINK));
+            browser.await("document.querySelector('button[type=submit]') && document.readyState === 'complete'");
+            browser.click("button[type=submit]");
             browser.await("document.querySelector('#kc-login') && document.readyState === 'complete'");
             browser.type("#username", user);
             browser.type("#password", "password");
             browser.press("Enter");
             browser.await("document.body?.textContent.includes('Signed in as" + user + "@example.com')");
+            browser.await("location.hash.startsWith('" + ALERT_LINK + "')");
+            browser.evaluate("location.hash = '#/'");
             awaitApplication(browser, "shared-rates");
             return browser;
         } catch (RuntimeException e) {
