@@ -20,8 +20,8 @@ class CommandSurfaceTest {
 
     @Test
     void commands_options_exit_codes_and_variables_are_kept() throws IOException {
-        matches("(?m)^(?:Usage:)? +topoxy \\[?([a-z][a-z|-]*)", RunOptions.help())
-                .flatMap(names -> Stream.of(names.split("\\|", -1)))
+        matches("(?:Usage: topoxy \\[|with a --help: )([a-z|,\\s-]+)", RunOptions.help())
+                .flatMap(names -> Stream.of(names.split("[|,]\\s*", -1)))
                 .forEach(name -> surface.add("commands", name));
         add("run", RunOptions.all(), RunOptions.help());
         for (Command command : Command.all()) {
