@@ -58,13 +58,15 @@ public final class ClusterModel implements Feature, AutoCloseable {
                                 each.telemetry().isPresent() || each.discovery().isPresent())
                         .isEmpty();
         coordinator.configure(descriptions);
+        // A plain relay starts no monitor. One that exists keeps the past of its applications.
+        if (!isPlainRelay || monitor.isPresent()) {
+            monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
+        }
         if (isPlainRelay) {
-            stopMonitor();
             features = coordinator.repairs();
             applications = Optional.empty();
             return;
         }
-        monitoring.ifPresentOrElse(this::runMonitor, this::stopMonitor);
         features = Feature.inOrder(List.of(
                 coordinator.repairs(),
                 coordinator.admission(this::inputs),

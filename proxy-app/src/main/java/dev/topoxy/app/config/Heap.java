@@ -5,7 +5,7 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take up to 60 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
+ * The division of the heap. All shares together take 60 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
  * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
  * input.
  *
@@ -49,7 +49,7 @@ public record Heap(
                         "Descriptions and deployments of some groups may be delayed"),
                 new HeapShare(
                         "groups",
-                        (viewer ? 27 : 10) * percent,
+                        (viewer ? 31 : 10) * percent,
                         "Groups and members may be missing until their next heartbeat"),
                 new HeapShare("store", 6 * percent, "Descriptions of new groups are rejected"),
                 new HeapShare("telemetry", (viewer ? 13 : 4) * percent, "The metrics of some clients are missing"),
