@@ -169,7 +169,7 @@ class RollingDeploymentIT {
         try (ProxyProcess proxy = application.startProxy(directory, LONG);
                 StreamsApp running = application.start(proxy, Topologies::orders);
                 StreamsApp refused = application.startWithoutWaiting(proxy, Topologies::ordersAndReturns)) {
-            assertThat(awaitFailure(refused)).contains("not empty: " + changelog + ". Delete");
+            assertThat(awaitFailure(refused)).contains("not empty: " + changelog + ". Unless");
             assertThat(running.failure()).isEmpty();
         }
     }

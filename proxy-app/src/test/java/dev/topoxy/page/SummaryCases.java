@@ -69,7 +69,7 @@ abstract class SummaryCases extends PageCases {
         awaitCount(1, ".leading .manual-link");
         browser.click(".leading .manual-link");
 
-        awaitText(".manual .selected", "Start the application");
+        awaitText(".manual .selected", "Records wait, and no instance runs");
         assertQuiet();
     }
 
