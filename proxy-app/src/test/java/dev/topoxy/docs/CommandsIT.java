@@ -81,6 +81,7 @@ class CommandsIT {
         shell.write("target/topology.txt", Topologies.orders(TOPICS).describe().toString());
         installKafkaTool("kafka-features.sh", "org.apache.kafka.tools.FeatureCommand");
         installKafkaTool("kafka-streams-groups.sh", KafkaTools.STREAMS_GROUPS);
+        installKafkaTool("kafka-consumer-groups.sh", KafkaTools.CONSUMER_GROUPS);
         shell.run("""
             chmod +x bin/*
             mkdir orders tls

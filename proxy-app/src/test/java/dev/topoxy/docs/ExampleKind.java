@@ -30,6 +30,8 @@ public enum ExampleKind {
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
+    /** Steps with placeholders. PastedCommandsIT follows those that rebuild the state. */
+    PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run"),
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 
