@@ -58,6 +58,7 @@ class HostileClientsIT {
         attackByShare.put("store", Attack.named("large-descriptions"));
         attackByShare.put("telemetry", Attack.named("many-metrics"));
         attackByShare.put("groups", Attack.named("long-names"));
+        attackByShare.put("coordinator", Attack.named("long-names"));
         attackByShare.put("requests", Attack.named("costly-requests"));
         attackByShare.put("connections", Attack.named("silent-connections"));
         // No client can notice that the share of the observers is full.
