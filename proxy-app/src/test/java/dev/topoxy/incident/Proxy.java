@@ -16,7 +16,7 @@ import java.util.Optional;
 record Proxy(ProxyProcess process, ProxyApi api) {
 
     /**
-     * Starts a proxy with default settings, except for its store.
+     * Starts a proxy with default settings, except for its store and the {@link DeclaredJobs}.
      *
      * @param store the section {@code topology.description}, or empty for the default
      */
@@ -38,6 +38,7 @@ record Proxy(ProxyProcess process, ProxyApi api) {
                 + store.map(section -> "    topology.description: " + section + "\n")
                         .orElse("")
                 + "mode: " + mode.name().toLowerCase(Locale.ROOT) + "\n"
+                + DeclaredJobs.yaml()
                 + "admin: {listen: " + admin + "}\n";
         try {
             Files.deleteIfExists(log);

@@ -52,6 +52,7 @@ final class RecordingWatch extends Watch {
         this.poller = poller;
         this.bound = bound.toMillis();
         poller.add(recorder);
+        DeclaredJobs.maxStopped(recorder.application).ifPresent(max -> marks.add(new Mark.Job(0, max.toMillis())));
     }
 
     @Override
@@ -123,9 +124,12 @@ final class RecordingWatch extends Watch {
     @Override
     void passFirstCycle(Duration time) {
         pass(time);
-        long start = quietUntil;
         quietUntil = recorder.now();
-        marks.add(new Mark.FirstCycle(start, quietUntil));
+    }
+
+    @Override
+    void rhythm(Mark.Habit habit, Duration usualWait) {
+        marks.add(new Mark.Rhythm(0, habit, usualWait.toMillis()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.topoxy.incident;
 
 import static dev.topoxy.incident.Setup.CLASSIC;
 
+import dev.topoxy.filters.recording.Mark.Habit;
 import dev.topoxy.filters.recording.Mark.Quantity;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,6 +109,7 @@ final class SlowRhythms {
 
     /** Like a listener of Spring's retry topics: seeks back to a record that is not due, and pauses its partition. */
     private static void retry(Scene scene, Duration delay, Runnable handler) {
+        scene.watch.rhythm(Habit.DELAY, delay);
         scene.settings.put("enable.auto.commit", false);
         Map<TopicPartition, Instant> pausedUntil = new HashMap<>();
         try (KafkaConsumer<String, String> consumer = scene.consumer()) {
@@ -168,6 +170,7 @@ final class SlowRhythms {
 
     /** Starts a reader for each partition. Until their first commit, nothing names their group. */
     private static void startCheckpointing(Scene scene, Duration interval, Runnable processor) {
+        scene.watch.rhythm(Habit.RARE_COMMITS, interval);
         for (int subtask : List.of(0, 1)) {
             scene.keepRunning(() -> readLikeFlink(scene, subtask, interval, processor));
         }
@@ -202,7 +205,7 @@ final class SlowRhythms {
 
     /** A rebalance forces an early commit, which suggests a shorter interval. */
     private static void commitsEveryFiveMinutes(Scene scene) {
-        scene.settings.put("commit.interval.ms", 300_000);
+        commitEvery(scene, Duration.ofMinutes(5));
         scene.feed(10);
         scene.start(scene.copying());
         scene.watch.expectQuiet(Duration.ofSeconds(70));
@@ -217,7 +220,7 @@ final class SlowRhythms {
     private static void rareCommitterHangs(Scene scene) throws Exception {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         scene.atEnd(() -> answer.complete(true));
-        scene.settings.put("commit.interval.ms", 300_000);
+        commitEvery(scene, Duration.ofMinutes(5));
         scene.feed(10);
         scene.start(scene.copying(value -> {
             if (value.equals("blocking")) {
@@ -231,20 +234,25 @@ final class SlowRhythms {
         scene.watch.expect("no_progress");
     }
 
+    private static void commitEvery(Scene scene, Duration interval) {
+        scene.settings.put("commit.interval.ms", interval.toMillis());
+        scene.watch.rhythm(Habit.RARE_COMMITS, interval);
+    }
+
     private static void jobReturns(Scene scene) {
         scheduleJob(scene, 5);
-        staysHealthy(scene, LENGTH.minus(JOB_PERIOD).minus(NOTICING));
+        staysHealthy(scene, LENGTH);
     }
 
     private static void jobStaysAway(Scene scene) {
         scheduleJob(scene, 3);
-        scene.watch.expectQuiet(JOB_PERIOD.multipliedBy(2).minus(NOTICING));
+        scene.watch.expectQuiet(JOB_PERIOD.multipliedBy(3));
 
         scene.watch.evidence();
         scene.watch.expect("stopped", "records wait");
     }
 
-    /** Starts a job at fixed times, and lets the pause after its first run pass. */
+    /** Starts a job at fixed times. */
     private static void scheduleJob(Scene scene, int runs) {
         scene.feed(2);
         Instant first = Instant.now();
@@ -255,7 +263,6 @@ final class SlowRhythms {
             }
             Scene.take(LENGTH);
         });
-        scene.watch.passFirstCycle(JOB_PERIOD.plus(NOTICING));
     }
 
     private static void emptyTopic(Scene scene) {

@@ -2,6 +2,7 @@ package dev.topoxy.incident;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.topoxy.filters.recording.Mark.Habit;
 import dev.topoxy.filters.recording.Mark.Quantity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +70,9 @@ abstract class Watch {
 
     /** Expects a number within bounds, both inclusive. */
     abstract void expectFigure(Quantity quantity, double min, double max);
+
+    /** Notes for how long the application lets its records wait while it is healthy. */
+    void rhythm(Habit habit, Duration usualWait) {}
 
     /** Lets the first cycle of a healthy application pass, in which it cannot be told from a faulty one. */
     void passFirstCycle(Duration time) {

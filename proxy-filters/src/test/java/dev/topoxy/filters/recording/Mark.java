@@ -9,7 +9,8 @@ import java.util.List;
 @JsonSubTypes({
     @JsonSubTypes.Type(Mark.Fault.class),
     @JsonSubTypes.Type(Mark.Recovered.class),
-    @JsonSubTypes.Type(Mark.FirstCycle.class),
+    @JsonSubTypes.Type(Mark.Rhythm.class),
+    @JsonSubTypes.Type(Mark.Job.class),
     @JsonSubTypes.Type(Mark.Quiet.class),
     @JsonSubTypes.Type(Mark.Healthy.class),
     @JsonSubTypes.Type(Mark.Never.class),
@@ -52,8 +53,19 @@ public sealed interface Mark {
     /** The application commits new records again. Its problems must end within two minutes. */
     record Recovered(long at) implements Mark {}
 
-    /** A period in which a healthy application cannot be told from a faulty one. It begins again when a proxy restarts. */
-    record FirstCycle(long at, long until) implements Mark {}
+    /** The healthy application lets its records wait for minutes. Nobody tells Topoxy, which must learn it. */
+    record Rhythm(long at, Habit habit, long usualWait) implements Mark {}
+
+    /** Why a healthy application lets its records wait. */
+    enum Habit {
+        /** It processes them at once, like Flink between two checkpoints. */
+        RARE_COMMITS,
+        /** It holds each one back, like the consumer of a retry topic. */
+        DELAY
+    }
+
+    /** The operator has set {@code max.stopped.ms} for the application, in the section {@code normal}. */
+    record Job(long at, long maxStopped) implements Mark {}
 
     /** A period without an alarm. */
     record Quiet(long at, long until) implements Mark {}

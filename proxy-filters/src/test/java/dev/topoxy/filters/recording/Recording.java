@@ -43,6 +43,11 @@ public record Recording(
         return truths.get(low);
     }
 
+    /** Returns whether the script expects no alarm at a time. */
+    public boolean isQuietAt(long time) {
+        return marks(Mark.Quiet.class).stream().anyMatch(quiet -> quiet.at() <= time && time < quiet.until());
+    }
+
     /** Returns the marks of one type. */
     public <M extends Mark> List<M> marks(Class<M> type) {
         return marks.stream().filter(type::isInstance).map(type::cast).toList();

@@ -2,6 +2,10 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Recording;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,15 +56,26 @@ final class Journal {
             activities.put(shown.proxy(), doing);
             add(shown.at(), name + " sees " + doing);
         }
-        if (!shown.exported().equals(exports.getOrDefault(shown.proxy(), Set.of()))) {
-            exports.put(shown.proxy(), shown.exported());
+        if (!shown.exported().keySet().equals(exports.getOrDefault(shown.proxy(), Set.of()))) {
+            exports.put(shown.proxy(), shown.exported().keySet());
             add(
                     shown.at(),
                     name + " exports "
-                            + shown.exported().stream()
+                            + shown.exported().keySet().stream()
                                     .map(String::valueOf)
                                     .sorted()
                                     .toList());
+        }
+    }
+
+    /** Writes this journal to {@code target/replays}. */
+    void save(String title) {
+        Path directory = Path.of(System.getProperty("basedir", "."), "target", "replays");
+        try {
+            Files.writeString(
+                    Files.createDirectories(directory).resolve(title.replaceAll("[:, ]+", "-") + ".txt"), toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -23,6 +23,9 @@ record Plan(
     /** The seed of a recording that is played as it was recorded. */
     static final long AS_RECORDED = 0;
 
+    /** A short recording may have no room for another disturbance. */
+    private static final int ATTEMPTS = 20;
+
     /** What the brokers make of the proxies' own queries. */
     enum Rights {
         ALL,
@@ -69,11 +72,7 @@ record Plan(
         return new Plan(tape.recording().name(), 1, withViewer(Mode.GATEWAY, 2), Rights.ALL, Store.KAFKA, List.of());
     }
 
-    /** Returns the recording of a seed, from 1. They take turns. */
-    static String recordingOf(long seed, List<String> names) {
-        return names.get((int) ((seed - 1) % names.size()));
-    }
-
+    /** Returns the plan of a seed. New kinds of chance must be drawn last, or {@link KnownPlans} would change. */
     static Plan random(Tape tape, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Recording recording = tape.recording();
@@ -90,15 +89,25 @@ record Plan(
         List<Disturbance> disturbances =
                 new ArrayList<>(proxies.contains(Mode.SIDECAR) ? recordedRestarts(tape) : List.of());
         // A plan that differs from the recording in nothing would test nothing new.
-        if (random.nextInt(3) > 0 || (proxies.size() == 1 && rights == asRecorded(tape).rights)) {
-            Disturbance added = randomDisturbance(random, proxies.size(), recording.length());
-            while (overlaps(added, disturbances)) {
-                added = randomDisturbance(random, proxies.size(), recording.length());
-            }
-            disturbances.add(added);
+        boolean isDisturbed = random.nextInt(3) > 0 || (proxies.size() == 1 && rights == asRecorded(tape).rights);
+        if (isDisturbed) {
+            addDisturbance(disturbances, random, proxies.size(), recording.length());
         }
         Store store = proxies.size() > 1 ? Store.KAFKA : random.nextBoolean() ? Store.FILE : Store.MEMORY;
+        // Later rounds have up to three disturbances.
+        long more = isDisturbed ? Math.min(random.nextInt(3), seed / Seed.PER_ROUND) : 0;
+        for (; more > 0; more--) {
+            addDisturbance(disturbances, random, proxies.size(), recording.length());
+        }
         return new Plan(recording.name(), seed, proxies, rights, store, List.copyOf(disturbances));
+    }
+
+    private static void addDisturbance(List<Disturbance> others, SplittableRandom random, int proxies, long length) {
+        Stream.generate(() -> randomDisturbance(random, proxies, length))
+                .limit(ATTEMPTS)
+                .filter(each -> !overlaps(each, others))
+                .findFirst()
+                .ifPresent(others::add);
     }
 
     private static Disturbance randomDisturbance(SplittableRandom random, int proxies, long length) {
@@ -163,6 +172,6 @@ record Plan(
                 .filter(each -> !each.recorded)
                 .forEach(each -> layout.add(word(each.type) + " of " + nameOf(each.proxy) + " from " + each.at / 1000
                         + " to " + seconds(each.until)));
-        return (seed == AS_RECORDED ? "" : "seed " + seed + ", ") + recording + layout;
+        return recording + (seed == AS_RECORDED ? "" : ":" + seed) + layout;
     }
 }

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,7 +38,8 @@ final class Replay {
     private final MemoryFleet fleet;
     private final ScriptedService lastingStore = new ScriptedService();
     private final List<ReplayedProxy> runs = new ArrayList<>();
-    private final Oracle oracle;
+    private final Laws laws;
+    private final Expectations expectations;
     private final ExportCheck exports;
     private final RestartCheck restarts;
     private final Journal journal;
@@ -59,9 +59,10 @@ final class Replay {
         SplittableRandom random = new SplittableRandom(plan.seed());
         clients = new ReplayedClients(tape, random.split(), this::now);
         fleet = new MemoryFleet(recording, random.split(), this::now);
-        Allowance allowance = new Allowance(tape, plan, runs);
-        oracle = new Oracle(recording, plan, allowance, this::add);
-        exports = new ExportCheck(recording, plan, allowance, this::add);
+        Sight sight = new Sight(tape, plan, runs);
+        laws = new Laws(tape, sight, this::add);
+        expectations = new Expectations(recording, laws, sight, this::add);
+        exports = new ExportCheck(recording, plan, sight, this::add);
         restarts = new RestartCheck(recording, plan, this::add);
         journal = new Journal(recording, plan);
     }
@@ -81,7 +82,13 @@ final class Replay {
     }
 
     List<Violation> violations() {
-        return List.copyOf(violations.values());
+        return violations.values().stream()
+                .filter(each -> each.type() != Violation.Type.VAGUE)
+                .toList();
+    }
+
+    boolean isVague() {
+        return violations.containsKey(Violation.Type.VAGUE);
     }
 
     Plan plan() {
@@ -94,18 +101,23 @@ final class Replay {
 
     /** Fails with the plan and the first wrong verdict. */
     void assertRight() {
-        assertRightExceptFor(Set.of());
+        assertRight(List.of());
     }
 
-    /** Like {@link #assertRight}, but ignores some types of violations. */
-    void assertRightExceptFor(Set<Violation.Type> ignored) {
+    /** Like {@link #assertRight}, but with excuses, each of which must be needed. */
+    void assertRight(List<Excuse> excuses) {
         List<Violation> found = violations().stream()
-                .filter(each -> !ignored.contains(each.type()))
+                .filter(each -> excuses.stream().noneMatch(excuse -> excuse.covers(each)))
                 .toList();
         if (!found.isEmpty()) {
             List<Violation.Type> later =
                     found.stream().skip(1).map(Violation::type).toList();
             throw new AssertionError(plan + ": " + found.get(0) + (later.isEmpty() ? "" : " Later: " + later));
+        }
+        for (Excuse excuse : excuses) {
+            if (violations().stream().noneMatch(excuse::covers)) {
+                throw new AssertionError(plan + " no longer needs this excuse. Delete it: " + excuse.reason());
+            }
         }
     }
 
@@ -147,8 +159,8 @@ final class Replay {
         recording.marks(Mark.Fault.class).forEach(fault -> steps.add(new Step(fault.at() + fault.bound(), this::look)));
         recording
                 .marks(Mark.Figure.class)
-                .forEach(figure -> steps.add(
-                        new Step(figure.at(), () -> shown().forEach(shown -> oracle.checkFigure(figure, shown)))));
+                .forEach(figure -> steps.add(new Step(
+                        figure.at(), () -> shown().forEach(shown -> expectations.checkFigure(figure, shown)))));
         steps.removeIf(step -> step.at > recording.length());
         steps.sort(Comparator.comparingLong(Step::at));
         return steps;
@@ -201,14 +213,15 @@ final class Replay {
         all.forEach(journal::add);
         all.forEach(onlooker);
 
-        all.forEach(oracle::check);
+        all.forEach(laws::check);
+        all.forEach(expectations::check);
         all.forEach(restarts::check);
         exports.check(now(), all);
     }
 
     private void add(Violation violation) {
         if (violations.putIfAbsent(violation.type(), violation) == null) {
-            journal.add(violation.at(), "WRONG: " + violation);
+            journal.add(violation.at(), "! " + violation);
         }
     }
 }

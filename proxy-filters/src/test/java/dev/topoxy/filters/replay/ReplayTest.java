@@ -12,6 +12,7 @@ import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.replay.Plan.Disturbance;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -61,14 +62,48 @@ class ReplayTest {
     }
 
     @Test
-    void an_error_that_crossed_once_is_only_excused_if_its_witness_has_ended() {
+    void an_error_that_crossed_once_is_only_lost_if_its_witness_has_ended() {
         Tape tape = new Tape(with(REJECTED, rejection("access_denied", REJECTION.bound(), List.of())));
         long soon = REJECTION.at() + 2_000;
 
-        assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.CRASH, soon))))
-                .doesNotContain(Violation.Type.NOT_NAMED);
-        assertThat(types(Replay.play(tape, oneGateway(tape, Disturbance.Type.PAUSE, soon))))
-                .contains(Violation.Type.NOT_NAMED);
+        assertThat(Replay.play(tape, oneGateway(tape, Disturbance.Type.CRASH, soon))
+                        .isVague())
+                .isFalse();
+        assertThat(Replay.play(tape, oneGateway(tape, Disturbance.Type.PAUSE, soon))
+                        .isVague())
+                .isTrue();
+    }
+
+    @Test
+    void overdue_records_need_no_mark_to_forbid_healthy_and_to_demand_a_problem() {
+        // Without its rhythm, this healthy application lets its records wait ten times too long.
+        assertThat(types(play(RecordingFiles.PROJECT.read("checkpoints-5min"))))
+                .containsExactlyInAnyOrder(Violation.Type.WRONG_HEALTHY, Violation.Type.SILENT);
+    }
+
+    @Test
+    void no_excuse_covers_anything_false() {
+        List<Violation> falsehoods = Stream.of(
+                        Violation.Type.WRONG_HEALTHY, Violation.Type.WRONG_CAUSE, Violation.Type.FALSE_ALARM)
+                .map(type -> new Violation(0, type, ""))
+                .toList();
+
+        for (Excuse.Gap gap : Excuse.Gap.values()) {
+            assertThat(falsehoods).noneMatch(excuse(gap)::covers);
+        }
+    }
+
+    @Test
+    void an_excuse_that_is_not_needed_fails() {
+        assertThatThrownBy(() -> play(REJECTED, REJECTION).assertRight(List.of(excuse(Excuse.Gap.NOT_NAMED))))
+                .hasMessageContaining("no longer needs this excuse");
+    }
+
+    @Test
+    void a_seed_keeps_its_plan() {
+        assertThat(Seed.inRound(2, "no-key")).hasToString("no-key:26819");
+        assertThat(Plan.random(Tape.named("lost-cluster"), 966))
+                .hasToString("lost-cluster:966 (3 gateways and a viewer, crash of gateway-0 from 254 to 261 s)");
     }
 
     @Test
@@ -98,6 +133,10 @@ class ReplayTest {
         assertThat(response.responses().get(0).partitions())
                 .extracting(each -> each.highWatermark())
                 .isEqualTo(ends);
+    }
+
+    private static Excuse excuse(Excuse.Gap gap) {
+        return new Excuse(new Seed(REJECTED.name(), Plan.AS_RECORDED), gap, "a reason");
     }
 
     private static Fault rejection(String kind, long bound, List<String> words) {

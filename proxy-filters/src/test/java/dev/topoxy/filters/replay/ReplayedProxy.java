@@ -2,7 +2,11 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.model.application.Norm;
+import dev.topoxy.filters.monitor.model.application.Norms;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.recording.Mark;
+import dev.topoxy.filters.recording.Recording;
 import dev.topoxy.filters.recording.WireEvent;
 import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.filters.testkit.TestModel;
@@ -11,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -41,6 +46,7 @@ final class ReplayedProxy {
     record SeenError(long at, Errors error) {}
 
     private final int number;
+    private final String name;
     private final Mode mode;
     private final long startedAt;
     private final LongSupplier time;
@@ -71,13 +77,28 @@ final class ReplayedProxy {
         this.number = number;
         this.process = process;
         this.time = time;
+        name = plan.nameOf(number);
         mode = plan.proxies().get(number);
         startedAt = time.getAsLong();
         // The clients of a paused proxy would have waited, so the brokers are not ahead of its frames.
         brokers = new RecordedBrokers(tape, plan.rights(), () -> pausedAt.orElseGet(time));
-        model = wiring.apply(TestModel.on(process.runner()).mode(mode).queries(brokers))
+        model = wiring.apply(TestModel.on(process.runner())
+                        .mode(mode)
+                        .queries(brokers)
+                        .norms(norms(tape.recording())))
                 .start();
         model.clusterIdReported(TestConnection.CLUSTER_ID);
+    }
+
+    private static Norms norms(Recording recording) {
+        return new Norms(recording.marks(Mark.Job.class).stream()
+                .map(job -> new Norm(Optional.empty(), Optional.of(Duration.ofMillis(job.maxStopped())), Set.of()))
+                .map(norm -> new Norms.Entry(recording.name(), norm))
+                .toList());
+    }
+
+    String name() {
+        return name;
     }
 
     int number() {

@@ -39,10 +39,7 @@ class RestartedReplaysTest {
                 .filter(name -> Selection.isAll() ? RECORDINGS.contains(name) : Selection.includes(name))
                 .flatMap(name -> Stream.of(Store.values())
                         .map(store -> Selection.test(
-                                name + ", " + Plan.word(store),
-                                name,
-                                tape -> plan(tape, store),
-                                replay -> SeededReplaysTest.check(name, replay))));
+                                name + ", " + Plan.word(store), name, tape -> plan(tape, store), Replay::assertRight)));
     }
 
     private static Plan plan(Tape tape, Store store) {

@@ -1,22 +1,26 @@
 package dev.topoxy.filters.replay;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/** The replays that {@code -Dtopoxy.replay} selects: seeds with commas between them, or the recordings whose names contain a pattern. */
+/**
+ * The replays that {@code -Dtopoxy.replay} selects: either {@link Seed}s with commas between them, or the recordings whose
+ * names contain a pattern.
+ */
 final class Selection {
 
     private static final String SELECTED = System.getProperty("topoxy.replay", "");
 
     private Selection() {}
 
-    static long[] seeds() {
-        return SELECTED.matches("[\\d,]+")
-                ? Stream.of(SELECTED.split(",")).mapToLong(Long::parseLong).toArray()
-                : new long[0];
+    static List<Seed> seeds() {
+        return SELECTED.contains(":")
+                ? Stream.of(SELECTED.split(",")).map(Seed::parse).toList()
+                : List.of();
     }
 
     static boolean isAll() {
@@ -29,16 +33,14 @@ final class Selection {
 
     /** Returns the test of a replay. */
     static DynamicTest test(String title, String recording, Function<Tape, Plan> planner, Consumer<Replay> check) {
-        return DynamicTest.dynamicTest(title, () -> play(recording, planner, check));
+        return DynamicTest.dynamicTest(title, () -> check.accept(play(title, recording, planner)));
     }
 
-    /** Plays and checks a replay. A selected one prints its journal. */
-    static void play(String recording, Function<Tape, Plan> planner, Consumer<Replay> check) {
+    /** Plays a replay, and saves its journal under a title. */
+    static Replay play(String title, String recording, Function<Tape, Plan> planner) {
         Tape tape = Tape.named(recording);
         Replay replay = Replay.play(tape, planner.apply(tape));
-        if (!SELECTED.isEmpty()) {
-            System.out.println(replay.journal());
-        }
-        check.accept(replay);
+        replay.journal().save(title);
+        return replay;
     }
 }

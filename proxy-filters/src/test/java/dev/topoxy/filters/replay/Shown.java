@@ -4,14 +4,13 @@ import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.Applications.Status;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Severity;
-import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.recording.Mark.Quantity;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -20,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param status empty if it does not list the application
  * @param whyUnknown the reason that it gives for an unknown status, or for a list without the application
- * @param exported the partitions that it counts in its metrics
+ * @param exported the partitions in its metrics, and whether it knows their lag
  */
 record Shown(
         long at,
@@ -28,7 +27,7 @@ record Shown(
         Optional<Status> status,
         List<Problem> problems,
         Optional<String> whyUnknown,
-        Set<TopicPartition> exported) {
+        Map<TopicPartition, Boolean> exported) {
 
     static Shown by(ReplayedProxy proxy, String name, long at) {
         Applications applications = proxy.applications();
@@ -43,15 +42,11 @@ record Shown(
                 applications.problems(name),
                 status.filter(Status.UNKNOWN::equals)
                         .flatMap(unknown -> applications.find(name))
-                        .flatMap(Shown::whyUnknown)
+                        .map(applications::whyUnknown)
                         .or(() -> status.isPresent() ? Optional.empty() : applications.whyIncomplete()),
                 applications.offsetsHere(name).partitions().stream()
-                        .map(PartitionOffsets::name)
-                        .collect(Collectors.toSet()));
-    }
-
-    private static Optional<String> whyUnknown(Application application) {
-        return application.observed().whyIncomplete().or(application.offsets()::whyUnknown);
+                        .collect(Collectors.toMap(
+                                PartitionOffsets::name, each -> each.backlog().isPresent())));
     }
 
     /** Returns a number that a proxy shows now, or empty if it does not know it. */
@@ -97,6 +92,14 @@ record Shown(
                                 + problems.stream()
                                         .map(problem -> Plan.word(problem.kind()))
                                         .toList());
+    }
+
+    Violation violates(Violation.Type type, String expected) {
+        return new Violation(at, type, proxy.name() + " shows " + outline() + ", expected " + expected);
+    }
+
+    Violation violates(Violation.Type type, String expected, Problem problem) {
+        return violates(type, expected + ". It says: " + sentences(problem));
     }
 
     static String sentences(Problem problem) {

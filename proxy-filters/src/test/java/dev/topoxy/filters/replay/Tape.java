@@ -27,6 +27,7 @@ final class Tape {
     private static final ThreadLocal<Tape> LATEST = new ThreadLocal<>();
 
     private final Recording recording;
+    private final TrueBacklog backlog;
     private final IdentityHashMap<WireEvent, RoundTrip> tripOfFrame = new IdentityHashMap<>();
     private final Map<Integer, List<RoundTrip>> tripsOfConnection = new HashMap<>();
     private final Map<ApiKeys, NavigableSet<Long>> responseTimes = new EnumMap<>(ApiKeys.class);
@@ -34,6 +35,7 @@ final class Tape {
 
     Tape(Recording recording) {
         this.recording = recording;
+        backlog = new TrueBacklog(recording);
         record Key(int connection, int correlationId) {}
         Map<Key, Response> responses = new HashMap<>();
         for (WireEvent event : recording.events()) {
@@ -78,6 +80,10 @@ final class Tape {
 
     Recording recording() {
         return recording;
+    }
+
+    TrueBacklog backlog() {
+        return backlog;
     }
 
     /** Returns the numbers of the application's processes. The reset tool is none, and uses the first sidecar. */

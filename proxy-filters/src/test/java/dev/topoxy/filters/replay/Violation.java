@@ -10,6 +10,8 @@ record Violation(long at, Type type, String detail) {
     enum Type {
         FALSE_ALARM,
         WRONG_CAUSE,
+        /** Records have been overdue for three minutes without a problem. */
+        SILENT,
         NOT_NAMED,
         WRONG_WORDS,
         NAMED_TWICE,
@@ -19,7 +21,10 @@ record Violation(long at, Type type, String detail) {
         NOT_HEALTHY,
         NO_ANSWER,
         WRONG_FIGURE,
-        NOT_EXPORTED_ONCE,
+        NOT_EXPORTED,
+        EXPORTED_TWICE,
+        /** A proxy says less than as recorded: only a symptom, or unknown with a reason. This alone fails no replay. */
+        VAGUE,
         /** The model has logged an exception. */
         EXCEPTION
     }

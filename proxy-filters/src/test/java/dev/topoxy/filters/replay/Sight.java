@@ -1,6 +1,5 @@
 package dev.topoxy.filters.replay;
 
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.recording.Mark;
 import dev.topoxy.filters.recording.Mark.Fault;
@@ -17,10 +16,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a proxy cannot know yet, or no longer, because of the plan. These rules are the only difference between the
- * expectations of a seeded replay and the marks of its recording. Times are in milliseconds.
+ * What a proxy can have seen in a plan, and since when. Times are in milliseconds.
  */
-final class Allowance {
+final class Sight {
 
     /** From a fact at one proxy to its summary at another: the interval of summaries, and the wait of a fetch. */
     private static final long SUMMARY_DELAY = 15_000;
@@ -47,16 +45,16 @@ final class Allowance {
     private final long calming;
 
     /**
-     * Creates the allowance of a replay.
+     * Creates the sight of a replay.
      *
      * @param runs all runs of proxies, as they are added
      */
-    Allowance(Tape tape, Plan plan, List<ReplayedProxy> runs) {
+    Sight(Tape tape, Plan plan, List<ReplayedProxy> runs) {
         this.tape = tape;
         this.plan = plan;
         this.runs = runs;
         brokersForWriting = MemoryFleet.brokersForWriting(tape.recording());
-        calming = Math.max(CALMING, 2 * tape.commitInterval() + RECONNECTING);
+        calming = Math.max(CALMING, 2 * Math.max(usualWait(), tape.commitInterval()) + RECONNECTING);
     }
 
     long summaryDelay() {
@@ -87,10 +85,8 @@ final class Allowance {
                 .filter(each -> each.until() + SETTLING > fault.began())
                 .mapToLong(each -> each.until() + (hasClients(each) ? again : SETTLING))
                 .reduce(fault.at() + fault.bound(), Math::max);
-        // To a proxy that has missed a run of a job, its cycle looks longer. Other slow readers only show at a commit.
-        long missed = firstCycle() > 0 && disturbances(shown).findAny().isPresent()
-                ? Math.max(firstCycle(), tape.commitInterval())
-                : 0;
+        // After a disturbance, a slow reader only shows itself at its next commit.
+        long missed = disturbances(shown).findAny().isPresent() ? usualWait() : 0;
         return deadline + missed + summaryDelay();
     }
 
@@ -158,24 +154,44 @@ final class Allowance {
                 || disturbances(shown).anyMatch(each -> shown.at() < each.until() + calming);
     }
 
-    /**
-     * Returns whether a healthy application cannot be told from a faulty one yet. A proxy that restarts in the middle of a
-     * cycle, or is paused in the first one, has to see the next one.
-     */
-    boolean isLearning(Shown shown) {
-        long cycle = firstCycle();
-        return cycle > 0
-                && (shown.at() < cycle + summaryDelay()
-                        || disturbances(shown)
-                                .filter(each -> each.type() != Disturbance.Type.PAUSE || each.at() < cycle)
-                                .anyMatch(each -> shown.at() < Math.max(each.until() + 2 * cycle, cycle + CALMING)));
-    }
-
-    private long firstCycle() {
-        return tape.recording().marks(Mark.FirstCycle.class).stream()
-                .mapToLong(Mark.FirstCycle::until)
+    private long usualWait() {
+        return tape.recording().marks(Mark.Rhythm.class).stream()
+                .mapToLong(Mark.Rhythm::usualWait)
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns the end of the last disturbance that kept facts from a proxy. It may lie ahead. */
+    long unbrokenSince(Shown shown) {
+        return disturbances(shown)
+                .mapToLong(Disturbance::until)
+                .reduce(shown.proxy().startedAt(), Math::max);
+    }
+
+    /** Returns the time before which a proxy knows nothing, not even from a store. */
+    long remembersSince(Shown shown) {
+        return plan.store() == Plan.Store.MEMORY ? shown.proxy().startedAt() : 0;
+    }
+
+    /** Returns whether the brokers tell a proxy that the group has no member, and it cannot remember one. */
+    boolean hasOnlyFoundEmptyGroup(Shown shown) {
+        return remembersSince(shown) > tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at())
+                && new RecordedBrokers(tape, plan.rights(), shown::at)
+                        .haveMembers(Set.of(plan.recording()))
+                        .containsValue(false);
+    }
+
+    /** Returns whether a proxy knows of the application, and can ask for its offsets or has them from the traffic. */
+    boolean showsOffsets(Shown shown) {
+        return shown.status().isPresent()
+                && (mayQuery()
+                        ? !isCutOff(shown)
+                                && !tape.recording()
+                                        .truthAt(shown.at())
+                                        .brokers()
+                                        .isEmpty()
+                        : Shown.figure(shown.proxy(), plan.recording(), Mark.Quantity.LAG)
+                                .isPresent());
     }
 
     /** Returns whether any proxy has been away so recently that partitions may still change hands. */
@@ -201,13 +217,8 @@ final class Allowance {
         return shown.at() >= LISTING + summaryDelay() && !isSettling(shown.at());
     }
 
-    /** Returns whether a proxy may answer "unknown" with a reason, because it may not query or cannot hear the others. */
-    boolean excusesUnknown(Shown shown) {
-        return (lacksRights() || isCutOff(shown)) && shown.whyUnknown().isPresent();
-    }
-
     /** Returns whether too few brokers have run lately for the proxies to exchange summaries. */
-    private boolean isCutOff(Shown shown) {
+    boolean isCutOff(Shown shown) {
         return plan.isFleet()
                 && LongStream.of(shown.at(), shown.at() - LISTING - SUMMARY_DELAY)
                         .anyMatch(at -> tape.recording()
@@ -217,32 +228,16 @@ final class Allowance {
                                 < brokersForWriting);
     }
 
-    /**
-     * Returns whether a proxy may report that an application has stopped, although no record waits. Without the right to
-     * query, it cannot tell that the application is a job that has done its work. Nor can it see that the
-     * recorded clients go on during a pause of their only proxy, which real ones could not.
-     */
-    boolean excusesStop(Problem alarm, Shown shown) {
-        return alarm.kind() == Problem.Kind.STOPPED
-                && lacksRights()
-                && (tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at()) < shown.at() - LISTING
-                        || isOnlyRelayPaused(shown));
-    }
-
-    private boolean isOnlyRelayPaused(Shown shown) {
-        return plan.proxies().stream().filter(mode -> mode != Mode.VIEWER).count() == 1
-                && disturbances(shown)
-                        .anyMatch(each -> each.type() == Disturbance.Type.PAUSE
-                                && hasClients(each)
-                                && shown.at() < each.until() + SUMMARY_DELAY);
-    }
-
     /** Returns whether a proxy has started after the last fetch, which alone tells the markers of transactions from records. */
     boolean hasMissedAllFetches(Shown shown) {
         return shown.proxy().startedAt() > tape.lastResponse(Set.of(ApiKeys.FETCH), shown.at());
     }
 
-    boolean lacksRights() {
-        return plan.rights() != Plan.Rights.ALL && tape.recording().mayQuery();
+    boolean mayQuery() {
+        return plan.rights() == Plan.Rights.ALL;
+    }
+
+    boolean isAsRecorded() {
+        return plan.equals(Plan.asRecorded(tape));
     }
 }

@@ -1,0 +1,54 @@
+package dev.topoxy.filters.replay;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The plans that every run plays, in addition to its rounds. */
+final class KnownPlans {
+
+    /** Each of these has found a fault. */
+    private static final List<String> HARD = List.of(
+            "blocked-processor:374", // a restarted proxy has not seen the last commit
+            "brokers-down:939", // the brokers return just after a restart, and the proxy may not ask
+            "closed-a:270", // a restarted proxy may not ask about a stopped application
+            "crashes-with-progress:997", // another gateway still lists the crashed members
+            "global-probed:157", // a restarted proxy only knows the global table of an instance
+            "idle-lost-coordinator:556", // a gateway has seen neither a member's fetches nor its lookups
+            "job-returns:774", // a restarted proxy that may not ask exports the partitions of a job
+            "killed-in-outage:434", // no client shows a new gateway that the brokers are back
+            "large-record-b:144", // one partition advances, and another has not since the proxy started
+            "long-rolling-restart:584", // a new gateway has not seen the members that wait for a rebalance
+            "long-rolling-restart:867", // the same for a viewer, when the old member's session ends
+            "long-transaction-timeout:167", // a restart, when no member has ever joined
+            "long-transaction-timeout:664", // only its problems are left of an application
+            "lost-cluster:966", // a gateway starts during an outage
+            "missing-input-b:272", // a loop ends and returns shortly before the recovery
+            "open-transaction:877", // the transaction was open before the proxy started
+            "ordinary-transactional:817", // the commit after a timeout passes another gateway
+            "oversized-result:436", // a paused gateway holds back the end of a changelog
+            "paused-streams:190", // a short pause of the sidecar looks like a slow broker
+            "poison-restarts-b:171", // a new sidecar has not heard the others yet
+            "poison-threads-a:887", // the next thread joins through another gateway
+            "poison-with-sidecar:320", // a gateway restarts during a loop
+            "rdkafka-hangs:949", // a client that hangs does not connect again
+            "reset-tool:880", // a restart near the reset
+            "restore-2.8:708", // a sidecar restarts during a restore
+            "restore-4.4:703", // the member got its tasks during a pause
+            "rollbacks:1", // a new gateway may not ask whether the group commits
+            "rollbacks:14", // a new sidecar has seen no commit of the producer
+            "rollbacks:182", // a gateway carries only the producer
+            "seeks-back:716", // a restarted proxy has not seen the lag grow
+            "static-member-crashes:389"); // all that waited during a pause has the same time
+
+    private static final List<Excuse> EXCUSES = List.of();
+
+    private KnownPlans() {}
+
+    static Stream<Seed> seeds() {
+        return Stream.concat(HARD.stream().map(Seed::parse), EXCUSES.stream().map(Excuse::seed));
+    }
+
+    static List<Excuse> excusesOf(Seed seed) {
+        return EXCUSES.stream().filter(excuse -> excuse.seed().equals(seed)).toList();
+    }
+}
