@@ -56,10 +56,10 @@ final class NodeText {
                 != (direction.equals(Arrow.SUCCESSORS) ? Definition.Type.SINK : Definition.Type.SOURCE);
     }
 
-    Node node(Set<String> successors) throws TopologyFormatException {
+    Node node(Set<String> successors, boolean isGlobal) throws TopologyFormatException {
         String value = definition.value().orElse("");
         return switch (definition.type()) {
-            case SOURCE -> new Source(name(), sourceTopics(value), successors);
+            case SOURCE -> new Source(name(), sourceTopics(value, isGlobal), successors);
             case PROCESSOR -> new Processor(name(), stores(value), successors);
             case SINK -> new Sink(name(), sinkTopic(), successors);
         };
@@ -69,10 +69,10 @@ final class NodeText {
      * Returns the topics or the pattern of a source. Both may or may not be in brackets: Kafka 2.0 prints the topic of
      * a global store without, and a pattern can start and end with a character class.
      */
-    private Set<String> sourceTopics(String value) throws TopologyFormatException {
+    private Set<String> sourceTopics(String value, boolean isGlobal) throws TopologyFormatException {
         boolean isList = LIST.matcher(value).matches();
         List<String> names = isList ? elements(value) : split(value);
-        if (names.stream().allMatch(TOPIC.asMatchPredicate())) {
+        if ((isList || isGlobal || names.size() != 1) && names.stream().allMatch(TOPIC.asMatchPredicate())) {
             return new TreeSet<>(names);
         }
         if (isList || value.isEmpty() || !isBalanced(value)) {

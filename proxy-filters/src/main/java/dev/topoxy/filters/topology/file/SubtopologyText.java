@@ -62,7 +62,7 @@ final class SubtopologyText {
         for (NodeText node : nodes) {
             Set<String> expected = successors.getOrDefault(node.name(), Set.of());
             requireSuccessors(node, expected);
-            result.add(node.node(expected));
+            result.add(node.node(expected, heading.isGlobal()));
         }
         result.sort(Comparator.comparing(Node::name));
         return result;

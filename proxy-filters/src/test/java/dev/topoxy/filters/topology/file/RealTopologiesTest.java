@@ -19,6 +19,7 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parses what Kafka Streams prints for real topologies, whole and damaged. */
 class RealTopologiesTest {
@@ -32,9 +33,9 @@ class RealTopologiesTest {
                 .isEqualTo(client.description());
     }
 
-    @Test
-    void a_pattern_is_read_as_it_was_written() throws Exception {
-        String regex = "orders, (new|old) \\(.*\\)";
+    @ParameterizedTest
+    @ValueSource(strings = {"orders, (new|old) \\(.*\\)", "orders", "orders.v1"})
+    void a_pattern_is_read_as_it_was_written(String regex) throws Exception {
         Topology topology = new Topology().addSource("in", Pattern.compile(regex));
 
         assertThat(TopologyNames.allTopics(
