@@ -26,6 +26,9 @@ final class GroupTraffic {
     private static final int MAX_INSTANCES = 100;
     private static final Duration INSTANCE_EXPIRY = Duration.ofMinutes(30);
 
+    /** A running instance sends a heartbeat within this time, and a failed one its last. */
+    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+
     private final UsedTopics topics;
     private final FailureLog failures;
     private final Map<String, InstanceHeartbeats> instances = new HashMap<>();
@@ -225,6 +228,18 @@ final class GroupTraffic {
                 .anyMatch(
                         each -> each.source().address().equals(failure.source().address())
                                 && each.joined().isAfter(time));
+    }
+
+    /** Returns whether the instance that got an error has fallen silent at that time, or has had to join again. */
+    synchronized boolean hasEndedAt(Failure failure, Instant now) {
+        InstanceHeartbeats instance = instances.get(failure.source().instance());
+        return instance != null
+                && now.isAfter(failure.first().plus(HEARTBEAT.multipliedBy(2)))
+                && (instance.hasJoinedAfter(failure.first())
+                        || Duration.between(instance.seen(), failure.first())
+                                        .abs()
+                                        .compareTo(HEARTBEAT)
+                                < 0);
     }
 
     synchronized List<Failure> failures() {

@@ -96,7 +96,10 @@ final class TrafficStore {
 
     /** Records an error that a client has got. */
     void failed(ClientName client, Failure failure) {
-        Optional<String> owner = ownerOf(client, failure);
+        failed(client, failure, ownerOf(client, failure));
+    }
+
+    private void failed(ClientName client, Failure failure, Optional<String> owner) {
         owner.ifPresent(groupId -> group(groupId).failed(failure));
         boolean mayJoin = client.isStreams()
                 || failure.operation() == Operation.DESCRIBE
@@ -128,6 +131,19 @@ final class TrafficStore {
         return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
     }
 
+    /** Of the Streams applications that share a client id in one process, returns the only one that an error has ended. */
+    private Optional<String> victimOf(Attribution.Key client, Failure failure, Instant now) {
+        if (!client.streams()
+                || Refusals.isRetriable(failure)
+                || failure.operation().namesGroup()) {
+            return Optional.empty();
+        }
+        List<String> ended = attribution.groups(client).stream()
+                .filter(groupId -> group(groupId).hasEndedAt(failure, now))
+                .toList();
+        return ended.size() == 1 ? Optional.of(ended.get(0)) : Optional.empty();
+    }
+
     /** Unrelated programs share the default client id of their library, so only errors in the group's input count. */
     private static boolean isOfPlainConsumer(Failure failure, GroupTraffic group) {
         Operation operation = failure.operation();
@@ -154,7 +170,7 @@ final class TrafficStore {
             if (!(failure.succeededSince() && Refusals.isRetriable(failure))
                     && !failure.operation().precedesMembership()
                     && failure.last().isAfter(now.minus(BEFORE_JOIN))) {
-                failed(client, failure);
+                failed(client, failure, ownerOf(client, failure).or(() -> victimOf(key, failure, now)));
             } else if (failure.withholdsTopic() && failure.last().isAfter(now.minus(STRANGER_EXPIRY))) {
                 stranger(key).failed(failure);
             }

@@ -122,4 +122,28 @@ class OvercomeErrorsTest {
                 .extracting(Problem::title)
                 .containsExactly("Two instances use the same group.instance.id");
     }
+
+    @Test
+    void an_error_of_two_applications_with_one_client_id_belongs_to_the_one_that_it_ends() {
+        Instance survivor = scene.start("audit", "pod", "alice", HOST).join();
+        Instance victim = scene.start("shop", "pod", "alice", HOST).join();
+
+        victim.write("totals", Errors.INVALID_RECORD);
+        survivor.run(50);
+
+        assertThat(problems()).extracting(Problem::kind).containsExactly(Kind.RECORD_REJECTED);
+        assertThat(scene.errors("audit").failures()).isEmpty();
+    }
+
+    @Test
+    void an_error_of_two_applications_with_one_client_id_belongs_to_none_if_both_run_on() {
+        Instance one = scene.start("audit", "pod", "alice", HOST).join();
+        Instance other = scene.start("shop", "pod", "alice", HOST).join();
+
+        other.write("totals", Errors.INVALID_RECORD);
+        one.run(40, () -> other.run(1));
+
+        assertThat(scene.errors("shop").failures()).isEmpty();
+        assertThat(scene.errors("audit").failures()).isEmpty();
+    }
 }
