@@ -110,6 +110,10 @@ final class Explanation {
             lines.add("");
             lines.add((problem.equals(problems.get(0)) ? "Problem: " : problem.effect() ? "Effect: " : "Also: ")
                     + problem.title());
+            if (problem.effect()) {
+                // Its advice would lead away from the cause.
+                continue;
+            }
             lines.paragraph(
                     INDENT,
                     "Since %s (%s). %s"

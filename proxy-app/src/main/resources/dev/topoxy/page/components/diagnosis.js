@@ -56,7 +56,7 @@ function Others({title, problems, app, now}) {
             <div>
               <p><b><${Sentence} text=${problemTitle({...problem, effect: false}, app)} /></b>${' '}
                 <${Since} problem=${problem} now=${now} /></p>
-              <p><${Sentence} text=${problem.text} /> <${ManualLink} problem=${problem} /></p>
+              ${!problem.effect && html`<p><${Sentence} text=${problem.text} /> <${ManualLink} problem=${problem} /></p>`}
               ${!problem.effect && problem.command !== undefined && html`<${Command} text=${problem.command} />`}
               <${IfIntended} lines=${problem.ifIntended} />
             </div>

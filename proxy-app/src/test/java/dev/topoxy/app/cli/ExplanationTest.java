@@ -127,4 +127,15 @@ class ExplanationTest {
 
                 """);
     }
+
+    @Test
+    void an_effect_is_named_without_its_advice() throws IOException {
+        String text = explain("""
+                {'status':'critical','problems':[
+                  {'kind':'access_denied','title':'Denied','text':'Allow it.','since':'1970-01-01T00:00:00Z'},
+                  {'kind':'stopped','title':'Stopped','text':'Start it.','since':'1970-01-01T00:00:00Z','effect':true}]}
+                """);
+
+        assertThat(text).contains("Allow it.", "Effect: Stopped").doesNotContain("Start it.");
+    }
 }
