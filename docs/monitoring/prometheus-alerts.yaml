@@ -214,7 +214,7 @@ groups:
       - alert: TopoxyApplicationDelayed
         expr: >-
           max by (cluster, group, kind) (topoxy:open{urgency="critical"})
-          or topoxy:unnamed_problems{kind!~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|loss_ahead|restoring|deployment_.*"}
+          or topoxy:unnamed_problems{kind!~"proxy_slow|broker_slow|rebalance_loop|throttled|restore_stuck|hot_partition|state_lost|member_removed|records_dropped|uneven_tasks|records_lost|changelog_lost|records_repeated|stream_time_ahead|loss_ahead|restoring|thread_died|deployment_.*"}
           and topoxy:unnamed_problems offset 1m
         labels: {severity: critical}
         annotations:

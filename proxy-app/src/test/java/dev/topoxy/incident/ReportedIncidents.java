@@ -98,7 +98,7 @@ final class ReportedIncidents {
         run(scene, Library.LIBRDKAFKA);
         scene.watch.evidence();
         scene.send(ForeignConsumer.taking(Duration.ofHours(1)));
-        scene.watch.expect("no_progress", "Blocked at offset", scene.input, "thread dump");
+        scene.watch.expect("no_progress", "at offset", scene.input, "thread dump");
     }
 
     /** Aiven-Open/karapace#812: the library reports the error once, and the process goes on without records. */

@@ -65,7 +65,7 @@ class PrometheusExportTest {
                 .filteredOn(line -> line.startsWith("topoxy_application_problem_active"))
                 .containsExactlyInAnyOrder(
                         series + "kind=\"instance_failed\",severity=\"critical\",role=\"leading\"} 1.0",
-                        series + "kind=\"thread_died\",severity=\"critical\",role=\"effect\"} 1.0",
+                        series + "kind=\"thread_died\",severity=\"info\",role=\"effect\"} 1.0",
                         series + "kind=\"restore_stuck\",severity=\"warning\",role=\"other\"} 1.0");
     }
 

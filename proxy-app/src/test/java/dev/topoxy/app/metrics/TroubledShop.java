@@ -31,7 +31,12 @@ final class TroubledShop {
         metrics.processes.add(new StreamProcess(
                 "failed", ReportedMetrics.NOW, State.FAILED, OptionalLong.of(0), OptionalLong.of(2), Optional.empty()));
         metrics.processes.add(new StreamProcess(
-                "hurt", ReportedMetrics.NOW, State.RUNNING, OptionalLong.of(0), OptionalLong.of(1), Optional.empty()));
+                "hurt",
+                ReportedMetrics.NOW,
+                State.RUNNING,
+                OptionalLong.of(1),
+                OptionalLong.of(1),
+                Optional.of(ReportedMetrics.NOW)));
         StubbedModel.Running model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)
                 .waits(new GlobalTables().loading(500, 1_000, ReportedMetrics.NOW.minusSeconds(3_600)))

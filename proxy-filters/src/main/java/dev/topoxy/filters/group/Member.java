@@ -125,6 +125,13 @@ public record Member(
         return new Work(tasks, partitions);
     }
 
+    /** Returns whether it is known to have no active task or partition. */
+    public boolean hasNothingToRead() {
+        return tasks.map(own -> own.active().isEmpty())
+                .or(() -> partitions.map(own -> own.byTopic().isEmpty()))
+                .orElse(false);
+    }
+
     /** Returns the active tasks, as far as they are known. */
     public List<String> active() {
         return tasks.map(Tasks::active).orElse(List.of());

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,10 +57,22 @@ class RecordedActivitiesTest {
             Instant from = tape.recording().start().plusSeconds(second).minus(PERIOD);
             assertThat(byProxy).hasSameSizeAs(plan.proxies());
             byProxy.forEach((proxy, activity) -> assertThat(activity.threads().stream()
-                            .map(thread -> thread.mainSince(from))
+                            .map(thread -> mainActivity(thread, from))
                             .filter(main -> main != Activity.UNKNOWN))
                     .as("%s of %s", plan.nameOf(proxy), plan)
                     .containsOnly(expected));
         }
+    }
+
+    private static Activity mainActivity(ThreadActivity thread, Instant since) {
+        Map<Activity, Long> millis = new EnumMap<>(Map.of(Activity.UNKNOWN, 0L));
+        for (ThreadActivity.Span span : thread.spans()) {
+            Instant from = Collections.max(List.of(since, span.from()));
+            millis.merge(
+                    span.activity(),
+                    Math.max(0, Duration.between(from, span.to()).toMillis()),
+                    Long::sum);
+        }
+        return Collections.max(millis.entrySet(), Map.Entry.comparingByValue()).getKey();
     }
 }

@@ -59,6 +59,7 @@ public final class Offsets {
                         new TopicPartition(topic, partition),
                         overdue > 0 ? PartitionState.BEHIND : PartitionState.CURRENT)
                 .readAt(since)
+                .fetchedAt(Optional.of(now))
                 .commit(Optional.of(new PartitionOffsets.Commit(committed, since, true, Optional.empty())))
                 .log(Optional.of(
                         new PartitionFacts.Log(OptionalLong.of(0), OptionalLong.of(end), end, now, Optional.empty())))

@@ -3,11 +3,14 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.MemberState;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +28,11 @@ import java.util.function.Predicate;
  */
 final class Advice {
 
-    /** For a thread that is known not to poll. */
-    static final String HANG = "A thread dump shows where it hangs.";
+    static final String HANG = "If it hangs, a thread dump shows where.";
 
-    /** Follows a sentence about an exception. None of the examples causes an error on the wire. */
-    static final String EXCEPTIONS = "Typical causes are a record that cannot be processed, a result larger than"
-            + " `max.request.size`, and another system that is down.";
+    /** Follows a sentence about an exception after a fetch. None of the examples causes an error on the wire. */
+    static final String EXCEPTIONS =
+            "It may come from a record, from a result larger than `max.request.size`, or from another system.";
 
     static final String REBUILD = "Rebuilding the state repeats all output, and loses what the input no longer has."
             + " If you need to, follow docs/problems.md#rebuild-the-state.";
@@ -40,32 +42,60 @@ final class Advice {
     private Advice() {}
 
     /** Returns why a member that sends heartbeats may have committed nothing since some time. */
-    static String forBlocked(Application application, Optional<String> member, Instant since) {
-        return MainActivity.ofMember(application, member, since).obstacle().orElseGet(() -> {
-            if (!application.obstacles().outages().isEmpty()) {
-                return "It may wait for a broker that is down. A thread dump shows whether it hangs in Kafka's clients"
-                        + " or in the application's code.";
-            } else if (!application.hasLiveMembers()) {
-                return "Its consumers still fetch. If it commits at checkpoints, find out why these fail.";
-            }
-            if (application.offsets().isShareGroup()) {
-                return "It hangs, or does not acknowledge its records. A thread dump shows a hang, and its log a failure.";
-            }
-            boolean polls = keepsPolling(application, member, since);
-            if (application.membership().isPlainConsumer()) {
-                return (polls
-                                ? "It keeps polling, so it does not hang. It has paused these partitions, or keeps"
-                                        + " failing to read or commit a record. Look for an exception in its log. Without one,"
-                                : "It hangs, has paused these partitions, or keeps failing to read or commit a record."
-                                        + " A thread dump shows a hang, and its log a failure. Without either,")
-                        + " look for a call of `pause()` or a paused connector."
-                        + forUnassignedTopics(application);
-            }
-            return (polls
-                            ? "Its thread keeps polling, so no processor hangs. Look"
-                            : "A processor hangs, or the task is paused. A thread dump shows a hang. Without one, look")
-                    + " for a call of `KafkaStreams.pause()` or a long `max.task.idle.ms`.";
-        });
+    static String forBlocked(Application application, PartitionOffsets partition, Instant since) {
+        Optional<String> obstacle =
+                MainActivity.ofMember(application, partition.member(), since).obstacle();
+        if (obstacle.isPresent()) {
+            return obstacle.get();
+        } else if (!application.obstacles().outages().isEmpty()) {
+            return "It may wait for a broker that is down. " + HANG;
+        } else if (!application.hasLiveMembers()) {
+            return "Its consumers still fetch. If it commits at checkpoints, find out why these fail.";
+        }
+        return (keepsPolling(application, partition.member(), since) ? "It keeps polling." : HANG) + " "
+                + besidesHang(application, partition, since);
+    }
+
+    private static String besidesHang(Application application, PartitionOffsets partition, Instant since) {
+        if (application.offsets().isShareGroup()) {
+            return "Check that it acknowledges its records.";
+        } else if (!application.membership().isPlainConsumer()) {
+            return "Its task may wait because of `KafkaStreams.pause()` or a long `max.task.idle.ms`.";
+        } else if (readsOn(application, partition, since)) {
+            return "It still fetches new records, which a restart would repeat. Check that it commits them.";
+        }
+        return "If it keeps failing to read or commit, its log may say why. Also look for a call of `pause()` or a paused connector."
+                + forUnassignedTopics(application);
+    }
+
+    /** Returns whether a plain consumer still gets further without a commit. Some libraries also do while it hangs. */
+    static boolean readsOn(Application application, PartitionOffsets partition, Instant since) {
+        return application.membership().isPlainConsumer()
+                && application.ledger().bookmarks().stream()
+                        .anyMatch(each -> each.name().equals(partition.name())
+                                && each.fetched().at().isAfter(halfway(application, since)));
+    }
+
+    /** Returns a clause that says how a slow member can get less work. */
+    static String forScaling(Application application, Optional<String> member) {
+        boolean isPlain = application.membership().isPlainConsumer();
+        List<PartitionOffsets> own =
+                application.offsets().only(each -> each.member().equals(member)).partitions();
+        int tasks = Collections.frequency(application.activeTasks().values(), member.orElse(""));
+        long idle = application.membership().members().stream()
+                .filter(each -> application.stateOf(each) == MemberState.RUNNING && each.hasNothingToRead())
+                .count();
+        if (application.offsets().isShareGroup()) {
+            return "add consumers";
+        } else if ((tasks > 0 ? tasks : own.size()) < 2) {
+            return "use a topic with more partitions, because a further instance would get none";
+        } else if (isPlain
+                && own.stream().map(PartitionOffsets::topic).distinct().count() == own.size()) {
+            return "spread its " + own.size() + " topics over several consumers, which the range assignor does not do";
+        }
+        return idle > 0
+                ? "find out why " + HumanReadable.plural(idle, isPlain ? "consumer" : "thread") + " got nothing to read"
+                : "add threads or instances";
     }
 
     /** The leader of a kafkajs group assigns only its own topics, even to members that have subscribed to others. */
@@ -76,7 +106,7 @@ final class Advice {
                 .orElse(application.time());
         List<String> unassigned = application.topicUse().uses().stream()
                 .filter(use ->
-                        use.kind() == TopicUse.Kind.SUBSCRIBED && !Patience.SAME_ROUND.hasPassed(use.last(), since))
+                        use.kind() == TopicUse.Kind.SUBSCRIBED && !Patience.SIMULTANEOUS.hasPassed(use.last(), since))
                 .map(TopicUse.Use::topic)
                 .filter(topic -> application.membership().members().stream()
                         .allMatch(member -> member.partitions()
@@ -90,8 +120,12 @@ final class Advice {
     }
 
     /** A hang begins before the first commit that is missing, and a member is only blocked after two of them. */
+    private static Instant halfway(Application application, Instant since) {
+        return since.plus(Duration.between(since, application.time()).dividedBy(2));
+    }
+
     private static boolean keepsPolling(Application application, Optional<String> member, Instant since) {
-        Instant halfway = since.plus(Duration.between(since, application.time()).dividedBy(2));
+        Instant halfway = halfway(application, since);
         return application.metrics().threads().stream()
                 .filter(thread -> member.equals(Optional.of(thread.memberId())))
                 .anyMatch(thread -> thread.secondsSincePoll().stream()
@@ -107,8 +141,7 @@ final class Advice {
                 .map(BrokerWait::advice)
                 .orElse(
                         isConnected(application, members)
-                                ? "It is still connected, so its process hangs, or its host or network is down. If you can take a thread"
-                                        + " dump, it shows where it hangs."
+                                ? "It is still connected, so its process hangs, or its host or network is down. " + HANG
                                 : "It was stopped, has crashed or is cut off. The end of its log says which.");
     }
 

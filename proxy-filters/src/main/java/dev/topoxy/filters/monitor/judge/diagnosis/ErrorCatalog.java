@@ -106,17 +106,17 @@ public final class ErrorCatalog {
                 "TOPIC_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
                 "{User} may not {action} {topic}",
-                "Allow the operation {right} on the topic, and restart the application.");
+                "Allow the operation {right} on the topic, and restart the application if it has stopped.");
         fatal(
                 "GROUP_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
                 "{User} may not use group {id}",
-                "Allow the operation {groupRight} on the group, and restart the application.");
+                "Allow the operation {groupRight} on the group, and restart the application if it has stopped.");
         fatal(
                 "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
                 "{User} may not use transactional id {id}",
-                "Allow the operation Write on the transactional ids of {application}, and restart the application.");
+                "Allow the operation Write on the transactional ids of {application}, and restart the application if it has stopped.");
         fatal(
                 "CLUSTER_AUTHORIZATION_FAILED",
                 ACCESS_DENIED,
@@ -140,7 +140,7 @@ public final class ErrorCatalog {
                 "INVALID_RECORD",
                 RECORD_REJECTED,
                 "A record is invalid for {topic}",
-                "Correct the record. A compacted topic needs a key in each one.");
+                "Correct the record. If the topic is compacted, it needs a key.");
         fatal(
                 "INVALID_TIMESTAMP",
                 RECORD_REJECTED,
@@ -301,7 +301,7 @@ public final class ErrorCatalog {
                 Patience.OUTAGE,
                 RECORD_REJECTED,
                 "The leader of {partition} has lost track of the producer",
-                "An unclean leader election has lost its writes, or the retention has deleted them. The leader's log says which.");
+                "An unclean leader election or the retention may have removed its writes. Check the leader's log.");
     }
 
     private static void brokers() {
@@ -311,13 +311,13 @@ public final class ErrorCatalog {
                 Patience.OUTAGE,
                 BROKER_UNAVAILABLE,
                 "No broker serves {partition}",
-                "Start the brokers that hold its replicas.");
+                "Check the brokers that hold its replicas.");
         lasting(
                 "NOT_ENOUGH_REPLICAS NOT_ENOUGH_REPLICAS_AFTER_APPEND",
                 Patience.TRANSIENT,
                 BROKER_UNAVAILABLE,
                 "Too few replicas of {partition} are in sync",
-                "Start the missing brokers. The topic's replication factor must be at least its"
+                "Look for brokers that are down or slow. The topic's replication factor must be at least its"
                         + " `min.insync.replicas`.");
         lasting(
                 "KAFKA_STORAGE_ERROR",

@@ -111,7 +111,7 @@ record InheritedProblems(
                 .isPresent();
         boolean isReplaced = !problem.kind().isCause()
                 && judgedSince
-                        .filter(start -> Patience.SLOW_ROUND.hasPassed(start, now))
+                        .filter(start -> Patience.SLOW_REPETITION.hasPassed(start, now))
                         .isPresent();
         return isReplaced
                 || switch (problem.kind()) {

@@ -92,7 +92,7 @@ final class LagDiagnosis {
                                 id.map(name -> "The transaction of " + name).orElse("It") + " has been open for "
                                         + HumanReadable.duration(open.age()) + others(partitions) + ". "
                                         + waiting(lag(partitions))
-                                        + " behind it. Its producer is slow, hangs or has died, which its log shows."
+                                        + " behind it. Check its producer."
                                         + " The broker aborts it after that producer's transaction.timeout.ms.",
                                 application.time().minus(open.age())),
                         first,
@@ -174,15 +174,15 @@ final class LagDiagnosis {
                 Problem.of(
                         Kind.NO_PROGRESS,
                         BLOCKED,
-                        "Blocked at offset " + longest.offset() + " of " + first.topic() + ", partition "
-                                + first.partition(),
+                        (Advice.readsOn(application, first, since) ? "Commits stand" : "Blocked") + " at offset "
+                                + longest.offset() + " of " + first.topic() + ", partition " + first.partition(),
                         (instances.isEmpty()
                                         ? "Nothing was committed"
                                         : HumanReadable.names(instances) + " committed nothing")
                                 + " for " + HumanReadable.duration(longest.age()) + others(blocked) + ". "
                                 + (exact ? "" : "At least ") + waiting(records)
                                 + ". "
-                                + Advice.forBlocked(application, first.member(), since),
+                                + Advice.forBlocked(application, first, since),
                         since),
                 first,
                 longest.offset()));
@@ -244,47 +244,51 @@ final class LagDiagnosis {
                         .maxDelay()
                         .map(max -> "They may wait for " + HumanReadable.duration(max) + ". ")
                         .orElse("");
-        PartitionOffsets highest = behind.stream()
-                .max(Comparator.comparingLong(PartitionOffsets::leastLag))
-                .orElseThrow();
-        List<PartitionOffsets> ofMember =
-                inTopic.only(each -> each.member().equals(highest.member())).partitions();
-        Optional<String> instance = highest.member().flatMap(application.instances()::ofMember);
         Instant since = application.time().minus(trend.behind());
-        MainActivity activity = MainActivity.ofMember(application, highest.member(), since);
-        Function<String, Problem> problem =
-                advice -> Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text + advice, since)
-                        .inTopic(topic);
-        if (total > 1 && highest.leastLag() >= NEARLY_ALL * records) {
-            problems.add(locate(
-                    problem.apply("Nearly all are in partition " + highest.partition()
-                            + ", so more instances do not help. " + activity.whySlow("spread the keys more evenly")),
-                    highest,
-                    highest.backlog()
-                            .map(Backlog::offset)
-                            .or(() -> highest.commit().map(PartitionOffsets.Commit::offset))
-                            .orElse(0L)));
-        } else if (instance.isPresent()
-                && ofMember.size() < inTopic.partitions().size()
-                && lag(ofMember) >= NEARLY_ALL * records) {
-            problems.add(problem.apply("Nearly all are at " + instance.get() + ". "
-                            + activity.whySlow("find out what sets this instance apart"))
-                    .atMember(highest.member()));
-        } else {
-            problems.add(problem.apply(activity.whySlow(scaling(highest.member()))));
-        }
+        problems.add(withAdvice(
+                Problem.of(Kind.FALLING_BEHIND, "", topic + " is falling behind", text.strip(), since)
+                        .inTopic(topic),
+                inTopic.partitions(),
+                behind.get(0)));
     }
 
-    /** A further thread only gets work if a member has more than one task or partition. */
-    private String scaling(Optional<String> member) {
-        long tasks = application.activeTasks().values().stream()
-                .filter(owner -> member.equals(Optional.of(owner)))
-                .count();
-        long partitions =
-                offsets.only(each -> each.member().equals(member)).partitions().size();
-        return (tasks > 0 ? tasks : partitions) > 1
-                ? "add threads or instances"
-                : "use a topic with more partitions, because a further instance would get none";
+    /** Explains the first slow partition, unless another stands out. The highest lag changes with each commit. */
+    private Problem withAdvice(Problem problem, List<PartitionOffsets> inTopic, PartitionOffsets first) {
+        Optional<PartitionOffsets> hot = withNearlyAll(inTopic, PartitionOffsets::partition);
+        Optional<PartitionOffsets> ofSlowMember = withNearlyAll(inTopic, PartitionOffsets::member);
+        Optional<String> member = hot.or(() -> ofSlowMember).orElse(first).member();
+        MainActivity activity = MainActivity.ofMember(application, member, problem.since());
+        if (hot.isPresent()) {
+            return locate(
+                            problem,
+                            hot.get(),
+                            hot.get().minimumBacklog().map(Backlog::offset).orElse(0L))
+                    .adding("Nearly all are in partition " + hot.get().partition() + ".")
+                    .adding(activity.whySlow("check whether a few keys have most of the records"));
+        }
+        return ofSlowMember
+                .flatMap(PartitionOffsets::member)
+                .flatMap(application.instances()::ofMember)
+                .map(instance ->
+                        problem.adding("Nearly all are at " + instance + ".").atMember(member))
+                .orElse(problem)
+                .adding(activity.whySlow(Advice.forScaling(application, member)));
+    }
+
+    /** Groups partitions by a key. If one of several groups has nearly all overdue records, returns its first partition. */
+    private static Optional<PartitionOffsets> withNearlyAll(
+            List<PartitionOffsets> all, Function<PartitionOffsets, ?> key) {
+        long total = overdue(all);
+        return all.stream().collect(Collectors.groupingBy(key)).values().stream()
+                .filter(some -> some.size() < all.size() && overdue(some) > NEARLY_ALL * total)
+                .map(some -> some.get(0))
+                .findFirst();
+    }
+
+    private static long overdue(List<PartitionOffsets> partitions) {
+        return partitions.stream()
+                .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
+                .sum();
     }
 
     private Problem locate(Problem problem, PartitionOffsets partition, long offset) {

@@ -57,7 +57,7 @@ final class Loop {
     static Loop ofAttempts(List<Round> attempts) {
         Loop loop = new Loop(BACKOFF);
         for (Round attempt : attempts) {
-            if (loop.size() > 0 && Patience.SLOW_ROUND.hasPassed(loop.end(), attempt.start)) {
+            if (loop.size() > 0 && Patience.SLOW_REPETITION.hasPassed(loop.end(), attempt.start)) {
                 loop.rounds.clear();
             }
             loop.rounds.add(attempt);
@@ -69,7 +69,7 @@ final class Loop {
     static List<Round> roundsOf(List<Instant> times) {
         List<Round> rounds = new ArrayList<>();
         for (Instant time : times) {
-            if (rounds.isEmpty() || Patience.SAME_ROUND.hasPassed(rounds.get(rounds.size() - 1).end, time)) {
+            if (rounds.isEmpty() || Patience.SIMULTANEOUS.hasPassed(rounds.get(rounds.size() - 1).end, time)) {
                 rounds.add(new Round(time, time));
             }
         }
@@ -92,7 +92,7 @@ final class Loop {
 
     private boolean isContinuedBy(Round next, Patience apart, Optional<Stall> stall) {
         if (stall.isPresent()) {
-            return !Patience.SLOW_ROUND.hasPassed(end(), next.start);
+            return !Patience.SLOW_REPETITION.hasPassed(end(), next.start);
         }
         return isLoop() ? !isOverdueAt(next.start) && !isOutlastedBy(next) : !apart.hasPassed(end(), next.start);
     }
@@ -106,7 +106,7 @@ final class Loop {
                 .offsets()
                 .lastStall()
                 .filter(stall -> {
-                    Instant from = stall.from().minus(Patience.SAME_ROUND.duration());
+                    Instant from = stall.from().minus(Patience.SIMULTANEOUS.duration());
                     List<Instant> ends =
                             all.stream().map(Round::end).filter(from::isBefore).toList();
                     return ends.isEmpty()
@@ -138,12 +138,12 @@ final class Loop {
         List<Round> last = lastRounds();
         Duration pause = longest(IntStream.range(1, last.size())
                 .mapToObj(index -> Duration.between(last.get(index - 1).end, last.get(index).start)));
-        return Patience.LATE_ROUND.hasPassed(end().plus(pause.multipliedBy(pauseGrowth)), time);
+        return Patience.LOOP_END.hasPassed(end().plus(pause.multipliedBy(pauseGrowth)), time);
     }
 
     /** Returns whether a later attempt has lasted too long to be another round. */
     boolean isOutlastedBy(Round attempt) {
-        return Patience.LATE_ROUND.isOverAfter(attempt.length().minus(longestRound()));
+        return Patience.LOOP_END.isOverAfter(attempt.length().minus(longestRound()));
     }
 
     /** Returns the length of the longest of the last rounds. */

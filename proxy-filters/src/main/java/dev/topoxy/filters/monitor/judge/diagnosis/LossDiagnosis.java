@@ -78,7 +78,7 @@ final class LossDiagnosis {
     /** A store does not get its records back by catching up. */
     private boolean isOver() {
         Instant shownFrom =
-                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.RESET.duration());
+                latest.isSettled(latest.at()) ? latest.at() : latest.at().plus(Patience.TRANSIENT.duration());
         return first.effect() != Effect.MISSING
                 && Patience.EVENT_SHOWN.hasPassed(shownFrom, application.time())
                 && Diagnosis.isWorking(application)
@@ -108,8 +108,15 @@ final class LossDiagnosis {
                     records + " of " + topic + " are processed a second time",
                     "repeats",
                     reason()
-                            + " Stores and outputs now count these records twice."
-                            + (TaskTime.hasStores(application) ? " " + Advice.REBUILD : ""));
+                            + (TaskTime.hasStores(application)
+                                    ? " Its stores may now count these records twice. " + Advice.REBUILD
+                                    : ""));
+        } else if (first.cause() == Cause.TRUNCATED) {
+            return problem(
+                    Kind.RECORDS_LOST,
+                    records + " were cut off from " + topic,
+                    "lost",
+                    "The application may have processed some of them. " + reason());
         }
         OptionalLong kept = firstKept();
         return problem(
@@ -127,14 +134,13 @@ final class LossDiagnosis {
         return switch (first.cause()) {
             case COMMIT_LOST ->
                 "The committed offsets had expired or were deleted, so the application began where"
-                        + " auto.offset.reset says. Make offsets.retention.minutes longer than it is ever stopped.";
+                        + " auto.offset.reset says. If they expired, raise offsets.retention.minutes.";
             case RECREATED -> "The topic was deleted, and created again.";
             case TRUNCATED ->
                 "The log has become shorter, as after an unclean leader election or the loss of its only"
                         + " replica. Check the replication of the topic.";
             case TRIMMED -> "The topic keeps less than its store needs, so fix its settings first.";
-            default ->
-                "Retention or a tool has removed records. Make retention.ms longer than the application is ever behind.";
+            default -> "Retention or a tool has removed records. Check the topic's retention.ms and retention.bytes.";
         };
     }
 

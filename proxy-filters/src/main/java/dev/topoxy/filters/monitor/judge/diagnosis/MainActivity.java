@@ -7,6 +7,7 @@ import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -27,12 +28,16 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
 
     private static final MainActivity UNKNOWN = new MainActivity("", Activity.UNKNOWN, OptionalInt.empty());
 
-    /** Returns what a member has done lately, but not before a time. Without a member, the busiest thread counts. */
+    /**
+     * Returns what a member has done lately, but not before a time. Without a member, the busiest thread counts. Only whole
+     * minutes count after the first, so that a close race between two activities does not keep changing the advice.
+     */
     static MainActivity ofMember(Application application, Optional<String> member, Instant since) {
-        Instant now = application.time();
-        Instant from = Collections.max(List.of(since, now.minus(Patience.TREND.duration())));
+        Duration minutes = Duration.between(since, application.time()).truncatedTo(ChronoUnit.MINUTES);
+        Instant to = minutes.isZero() ? application.time() : since.plus(minutes);
+        Instant from = Collections.max(List.of(since, to.minus(Patience.TREND.duration())));
         return ofBusiest(
-                application, thread -> member.isEmpty() || thread.member().equals(member), from, now);
+                application, thread -> member.isEmpty() || thread.member().equals(member), from, to);
     }
 
     /** Returns what the busiest thread of an instance did until it ran into a timeout. */
@@ -95,8 +100,7 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
             case RESTORING -> spent("restoring state. Let it finish: a restart or a further instance prolongs this.");
             case LOADING_GLOBAL_TABLE -> spent("loading a global table. Let it finish.");
             case REBALANCING -> spent("in rebalances. The timeline says what starts them.");
-            case REFETCHING ->
-                spent("fetching the same records again, as a consumer does that retries them. Its log says why.");
+            case REFETCHING -> spent("fetching the same records again. Look for retries in its log.");
             case IDLE, PROCESSING, UNKNOWN -> Optional.empty();
         };
     }
@@ -109,14 +113,12 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
     String whySlow(String remedy) {
         return obstacle()
                 .or(() -> switch (activity) {
-                    case PROCESSING ->
-                        spent("in the application's code, and not waiting for a broker. Speed up that code, or "
-                                + remedy + ".");
+                    case PROCESSING -> spent("in the application's code. Speed up that code, or " + remedy + ".");
                     case IDLE -> spent("idle, so its code is not slow. Check when it commits, and what it pauses.");
                     default -> Optional.empty();
                 })
-                .orElse("Topoxy cannot tell where the time goes. Thread dumps show whether it is in the application's"
-                        + " code or in Kafka's clients. If the code is slow, speed it up, or " + remedy + ".");
+                .orElse("Topoxy cannot tell where the time goes. If thread dumps show slow code, speed it up, or "
+                        + remedy + ".");
     }
 
     private Optional<String> spent(String how) {

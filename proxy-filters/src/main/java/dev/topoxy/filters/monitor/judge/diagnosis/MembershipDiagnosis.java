@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 /** Finds problems with the members of an application and their tasks, as learned from heartbeats. */
 final class MembershipDiagnosis {
 
-    private static final String UNEVEN = "No warm-up is under way that would move tasks. Compare the versions and racks"
-            + " of the instances. If they are alike, the assignor keeps tasks where their state is.";
+    private static final String UNEVEN =
+            "No warm-up is under way that would move tasks. Compare the versions and racks of the instances.";
 
     private final Application application;
     private final List<Problem> problems = new ArrayList<>();
@@ -121,7 +121,7 @@ final class MembershipDiagnosis {
                 .flatMap(interruption -> interruption.to().stream())
                 .reduce(removal.time(), BinaryOperator.maxBy(Comparator.naturalOrder()));
         // A removal right after a pause of a proxy is an effect of that pause.
-        if ((over ? Patience.EVENT_SHOWN : Patience.REMOVAL_SHOWN).hasPassed(lastChange, application.time())
+        if (Patience.EVENT_SHOWN.hasPassed(lastChange, application.time())
                 || !Patience.AFTER_PAUSE.hasPassed(application.observed().from(), removal.time())) {
             return;
         }

@@ -6,6 +6,7 @@ import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.Patience;
+import dev.topoxy.filters.monitor.model.application.TaskTime;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Flow;
@@ -33,7 +34,9 @@ final class MetricsDiagnosis {
     /** Maximum time since the last poll. Clients may report any number. */
     private static final double MAX_SECONDS = Duration.ofDays(1).toSeconds();
 
-    private static final int FEW_DROPPED = 10;
+    /** Drops matter from so many in all, of which a tenth were in the last minute. */
+    private static final int MANY_DROPPED = 100;
+
     private static final double FEW_DROPPED_PART = 0.001;
     private static final Pattern JOIN_RESPONSES =
             Pattern.compile("-subscription-response(-\\d+)?-topic$", Pattern.CASE_INSENSITIVE);
@@ -96,8 +99,7 @@ final class MetricsDiagnosis {
                                 + ". It has not polled since. "
                                 + MainActivity.ofMember(application, member, since)
                                         .obstacle()
-                                        .orElse(Advice.HANG)
-                                + " After max.poll.interval.ms, the tasks move to other threads.",
+                                        .orElse(Advice.HANG),
                         since)
                 .atMember(member));
     }
@@ -116,7 +118,9 @@ final class MetricsDiagnosis {
                 .flatMapToDouble(task -> task.droppedPerMinute().stream())
                 .sum();
         double consumed = application.consumedPerSecond().orElse(0) * 60;
-        if (dropped < FEW_DROPPED || dropped < consumed * FEW_DROPPED_PART) {
+        double total =
+                tasks.stream().mapToDouble(task -> task.dropped().orElse(0)).sum();
+        if (total < MANY_DROPPED || dropped * 10 < MANY_DROPPED || dropped < consumed * FEW_DROPPED_PART) {
             return;
         }
         Optional<Task> most = tasks.stream()
@@ -130,8 +134,8 @@ final class MetricsDiagnosis {
                         HumanReadable.count(dropped) + " in the last minute"
                                 + most.map(task -> ", nearly all by task " + task.task())
                                         .orElse("")
-                                + ". They are late, have no key or cannot be read. The log of the application names the"
-                                + " reason.",
+                                + ". They may " + (TaskTime.hasStores(application) ? "be late, " : "")
+                                + "lack a key or be unreadable. Look for warnings in the application's log.",
                         application.time())
                 .inTask(most.map(Task::task))
                 .atMember(most.map(Task::memberId)));
@@ -140,22 +144,21 @@ final class MetricsDiagnosis {
     private void findDeadThreads() {
         for (ApplicationMetrics.StreamProcess process : metrics.processes()) {
             long failed = process.failedThreads().orElse(0);
-            long alive = process.aliveThreads().orElse(0);
-            if (process.state() == State.FAILED) {
+            boolean hasNoThreads = process.aliveThreads().orElse(1) == 0 && process.state() != State.STOPPING;
+            if (process.state() == State.FAILED || (failed > 0 && hasNoThreads && !hasJustFailed(process))) {
                 problems.add(Problem.of(
                         Kind.INSTANCE_FAILED,
                         process.processId(),
                         "An instance has stopped after an error",
-                        "All threads of " + instanceOf(process) + " have ended. Its log has the reason. Restart it.",
+                        "All threads of " + instanceOf(process)
+                                + " have ended. Look for an exception in its log, and restart it.",
                         application.time()));
-            } else if (failed > 0 && (hasJustFailed(process) || (alive == 0 && process.state() != State.STOPPING))) {
+            } else if (failed > 0 && hasJustFailed(process)) {
                 problems.add(Problem.of(
                         Kind.THREAD_DIED,
                         process.processId(),
                         HumanReadable.plural(failed, "thread") + " died",
-                        HumanReadable.plural(alive, "thread") + " of " + instanceOf(process)
-                                + (alive == 1 ? " is" : " are")
-                                + " alive. Its log has the reason. Restart it, unless it replaces such threads.",
+                        "Look for an exception in the log of " + instanceOf(process) + ".",
                         process.lastFailure().orElse(application.time())));
             }
         }
@@ -209,7 +212,7 @@ final class MetricsDiagnosis {
                             "Partition " + partition + " of " + topic + " has most of the load",
                             "Task " + hottest.task() + " reads " + Math.round(100 * rate.apply(hottest) / total)
                                     + " % of the records, and its thread is " + Math.round(100 * load)
-                                    + " % busy. More instances do not help, but other record keys would.",
+                                    + " % busy. More instances cannot share a partition. Check whether a few keys have most of the records.",
                             application.time())
                     .inTopic(topic)
                     .inPartition(

@@ -136,7 +136,7 @@ final class PartitionCountDiagnosis {
                         topic,
                         (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
                                 + HumanReadable.plural(partitions, "partition") + " and needs " + needed,
-                        cause + " keys have moved to other tasks than their state. " + Advice.REBUILD,
+                        cause + " keys have moved to other tasks. " + Advice.REBUILD,
                         since)
                 .inTopic(topic)
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);

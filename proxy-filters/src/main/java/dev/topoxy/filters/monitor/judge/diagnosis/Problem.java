@@ -88,7 +88,6 @@ public record Problem(
         TRANSACTION_LOOP(Role.SYMPTOM, Severity.CRITICAL),
         REBALANCE_LOOP(Role.SYMPTOM, Severity.WARNING),
         INSTANCE_FAILED(Role.SYMPTOM, Severity.CRITICAL),
-        THREAD_DIED(Role.SYMPTOM, Severity.CRITICAL),
         STOPPED(Role.SYMPTOM, Severity.CRITICAL),
 
         // The application is slow.
@@ -112,9 +111,11 @@ public record Problem(
         /** A new version has left state behind. */
         STATE_LOST(Role.INDEPENDENT, Severity.WARNING),
         MEMBER_REMOVED(Role.SYMPTOM, Severity.WARNING),
-        RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING, Patience.DROPS),
+        RECORDS_DROPPED(Role.INDEPENDENT, Severity.WARNING),
         UNEVEN_TASKS(Role.SYMPTOM, Severity.WARNING, Patience.IMBALANCE),
         RESTORING(Role.INDEPENDENT, Severity.RESTORING, Patience.TRANSIENT),
+        /** Its instance runs on, so Kafka Streams has replaced it. */
+        THREAD_DIED(Role.SYMPTOM, Severity.INFO),
         DEPLOYMENT_WAITING(Role.INDEPENDENT, Severity.INFO);
 
         private final Role role;
@@ -147,7 +148,11 @@ public record Problem(
             boolean isTimeout = this == TRANSACTION_TIMEOUT || this == SLOW_PROCESSING;
             return (role == Role.SYMPTOM || (isTimeout && leading.isExternal()))
                     && leading.role != Role.INDEPENDENT
-                    && leading.compareTo(this) < 0;
+                    && leading.outranks(this);
+        }
+
+        private boolean outranks(Kind other) {
+            return compareTo(other) < 0;
         }
 
         /** Returns whether the brokers or Topoxy are the cause, so that other applications probably have the same one. */
@@ -167,7 +172,7 @@ public record Problem(
 
         /** Returns whether brokers that are down can cause such a problem. */
         boolean mayFollowFromOutage() {
-            return role != Role.INDEPENDENT && compareTo(BROKER_UNAVAILABLE) > 0;
+            return role != Role.INDEPENDENT && BROKER_UNAVAILABLE.outranks(this);
         }
 
         /** Returns whether such a problem happens at one moment. It is reported once, and has no recovery. */
@@ -180,8 +185,11 @@ public record Problem(
          * already wait for a repetition, and a stop is over for certain.
          */
         boolean mayFlap() {
-            return this == PROXY_SLOW
-                    || (!isEvent() && compareTo(STOPPED) > 0 && severity.compareTo(Severity.WARNING) <= 0);
+            return switch (this) {
+                case PROXY_SLOW, THROTTLED, RESTORE_STUCK, HOT_PARTITION, NO_PROGRESS, FALLING_BEHIND -> true;
+                case STREAM_TIME_AHEAD, LOSS_AHEAD, DEPLOYMENT_REFUSED, RECORDS_DROPPED, UNEVEN_TASKS -> true;
+                default -> false;
+            };
         }
 
         /** Returns whether the harm of such an event remains, even if the application goes on. */
@@ -196,8 +204,7 @@ public record Problem(
 
         /** Returns whether other applications get their records later because of such a problem. */
         public boolean delaysOthers() {
-            return (role != Role.INDEPENDENT && severity == Severity.CRITICAL && this != THREAD_DIED)
-                    || this == RESTORE_STUCK;
+            return (role != Role.INDEPENDENT && severity == Severity.CRITICAL) || this == RESTORE_STUCK;
         }
     }
 
@@ -219,24 +226,7 @@ public record Problem(
     }
 
     public static Problem of(Kind kind, String subject, String title, String text, Instant since) {
-        return new Builder(kind)
-                .subject(subject)
-                .title(title)
-                .text(text)
-                .since(since)
-                .build();
-    }
-
-    private Builder toBuilder() {
-        return new Builder(kind)
-                .subject(subject)
-                .title(title)
-                .text(text)
-                .since(since)
-                .location(location)
-                .command(command)
-                .affects(affects)
-                .mentions(mentions);
+        return new Problem(kind, subject, title, text, since, Location.UNKNOWN, Optional.empty(), List.of(), List.of());
     }
 
     public Optional<String> topic() {
@@ -280,17 +270,21 @@ public record Problem(
     }
 
     private Problem at(Location place) {
-        return toBuilder().location(place).build();
+        return new Problem(kind, subject, title, text, since, place, command, affects, mentions);
     }
 
     /** Returns this problem with a command, if it accepts the values. They may come from clients and other proxies. */
     public Problem withCommand(ShellCommand form, Object... values) {
-        return toBuilder().command(form.with(values)).build();
+        return offering(form.with(values));
     }
 
     /** Returns this problem with a line of commands, unless it is anything but a sequence of {@link ShellCommand}s. */
     public Problem withCommands(Optional<String> line) {
-        return toBuilder().command(line.flatMap(ShellCommand::rebuild)).build();
+        return offering(line.flatMap(ShellCommand::rebuild));
+    }
+
+    private Problem offering(Optional<String> checked) {
+        return new Problem(kind, subject, title, text, since, location, checked, affects, mentions);
     }
 
     /** Returns this problem without a command that Topoxy would not have written. Anyone may have stored it. */
@@ -300,15 +294,15 @@ public record Problem(
 
     /** Returns this problem with another sentence at the end of its text. */
     public Problem adding(String sentence) {
-        return toBuilder().text(text + " " + sentence).build();
+        return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
     }
 
     Problem startingAt(Instant start) {
-        return toBuilder().since(start).build();
+        return new Problem(kind, subject, title, text, start, location, command, affects, mentions);
     }
 
     Problem affecting(List<String> applications) {
-        return toBuilder().affects(applications).build();
+        return new Problem(kind, subject, title, text, since, location, command, applications, mentions);
     }
 
     /**
@@ -320,7 +314,7 @@ public record Problem(
     public Problem mentioning(String name, Optional<String> owner) {
         List<Mention> more = Stream.concat(mentions.stream(), Stream.of(new Mention(name, owner)))
                 .toList();
-        return toBuilder().mentions(more).build();
+        return new Problem(kind, subject, title, text, since, location, command, affects, more);
     }
 
     /** Returns this problem for a reader who may only see some applications. */
@@ -328,14 +322,16 @@ public record Problem(
         List<Mention> hidden = mentions.stream()
                 .filter(mention -> mention.owner().filter(visible).isEmpty())
                 .toList();
-        return toBuilder()
-                .subject(Mention.hide(hidden, subject))
-                .title(Mention.hide(hidden, title))
-                .text(Mention.hide(hidden, text))
-                .command(command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))))
-                .affects(affects.stream().filter(visible).toList())
-                .mentions(List.of())
-                .build();
+        return new Problem(
+                kind,
+                Mention.hide(hidden, subject),
+                Mention.hide(hidden, title),
+                Mention.hide(hidden, text),
+                since,
+                location,
+                command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),
+                affects.stream().filter(visible).toList(),
+                List.of());
     }
 
     /** Returns whether this problem only says that records wait for a running reader, so that a longer delay ends it. */
@@ -346,65 +342,5 @@ public record Problem(
     /** Returns whether both describe the same problem, possibly at different times. */
     public boolean isSameAs(Problem other) {
         return kind == other.kind && subject.equals(other.subject);
-    }
-
-    private static final class Builder {
-        private final Kind kind;
-        private String subject = "";
-        private String title = "";
-        private String text = "";
-        private Instant since = Instant.EPOCH;
-        private Location location = Location.UNKNOWN;
-        private Optional<String> command = Optional.empty();
-        private List<String> affects = List.of();
-        private List<Mention> mentions = List.of();
-
-        Builder(Kind kind) {
-            this.kind = kind;
-        }
-
-        Builder subject(String subject) {
-            this.subject = subject;
-            return this;
-        }
-
-        Builder title(String title) {
-            this.title = title;
-            return this;
-        }
-
-        Builder text(String text) {
-            this.text = text;
-            return this;
-        }
-
-        Builder since(Instant since) {
-            this.since = since;
-            return this;
-        }
-
-        Builder location(Location location) {
-            this.location = location;
-            return this;
-        }
-
-        Builder command(Optional<String> command) {
-            this.command = command;
-            return this;
-        }
-
-        Builder affects(List<String> affects) {
-            this.affects = affects;
-            return this;
-        }
-
-        Builder mentions(List<Mention> mentions) {
-            this.mentions = mentions;
-            return this;
-        }
-
-        Problem build() {
-            return new Problem(kind, subject, title, text, since, location, command, affects, mentions);
-        }
     }
 }

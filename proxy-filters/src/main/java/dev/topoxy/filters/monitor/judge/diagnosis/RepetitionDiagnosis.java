@@ -61,7 +61,7 @@ final class RepetitionDiagnosis {
     private Optional<Problem> slowProcessing() {
         String who = application.membership().isPlainConsumer() ? "Consumers" : "Threads";
         List<Rejoin> timeouts = rejoins(Trigger.POLL_TIMEOUT);
-        return loop(times(timeouts), Patience.SLOW_ROUND)
+        return loop(times(timeouts), Patience.SLOW_REPETITION)
                 .map(loop -> problem(
                         Kind.SLOW_PROCESSING,
                         loop,
@@ -75,7 +75,7 @@ final class RepetitionDiagnosis {
         Duration interval = application.membership().members().stream()
                 .flatMap(member -> member.rebalanceTimeout().stream())
                 .findFirst()
-                .orElse(Patience.SAME_ROUND.duration());
+                .orElse(Patience.SIMULTANEOUS.duration());
         return MainActivity.beforeTimeout(application, timeout.client().instance(), timeout.time(), interval)
                 .withoutPolls();
     }
@@ -88,7 +88,7 @@ final class RepetitionDiagnosis {
                         rejoin -> rejoin.client().id() + rejoin.client().address(), TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .flatMap(ofOneClient -> loop(times(ofOneClient), Patience.NEXT_ROUND)
+                .flatMap(ofOneClient -> loop(times(ofOneClient), Patience.REPETITION)
                         .map(loop -> lostMembership(loop, ofOneClient.get(ofOneClient.size() - 1)))
                         .stream())
                 .findFirst();
@@ -101,14 +101,12 @@ final class RepetitionDiagnosis {
                         Kind.REBALANCE_LOOP,
                         loop,
                         instance + " has rebuilt its tasks " + loop.times + " times",
-                        "Commits time out, or a changelog no longer has the offsets that a restore needs. Its log has"
-                                + " the reason.")
+                        "Look for a TaskCorruptedException in its log.")
                 : problem(
                         Kind.REBALANCE_LOOP,
                         loop,
                         instance + " has lost its membership " + loop.times + " times",
-                        "Each time, the group rebalances. It has paused for longer than session.timeout.ms or"
-                                + " max.poll.interval.ms, or its transactions were fenced. Its log says which.");
+                        "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Look for the reason in its log.");
     }
 
     /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */
@@ -123,7 +121,7 @@ final class RepetitionDiagnosis {
                         Abort::transactionalId, TreeMap::new, Collectors.mapping(Abort::time, Collectors.toList())))
                 .values()
                 .stream()
-                .flatMap(times -> loop(times, Patience.NEXT_ROUND).stream())
+                .flatMap(times -> loop(times, Patience.REPETITION).stream())
                 .filter(loop ->
                         loop.stall.isPresent() || !application.membership().isPlainConsumer())
                 .findFirst()
@@ -131,10 +129,10 @@ final class RepetitionDiagnosis {
                         Kind.TRANSACTION_LOOP,
                         loop,
                         loop.times + " transactions were aborted",
-                        "Their records are processed again. The log of "
+                        "Their records are processed again. Look for an exception in the log of "
                                 + application
                                         .instances()
-                                        .nameOf(aborts.get(aborts.size() - 1).instance()) + " has the exception."));
+                                        .nameOf(aborts.get(aborts.size() - 1).instance()) + "."));
     }
 
     /** After scaling, probing rebalances are normal as long as each moves a task. */
@@ -146,7 +144,7 @@ final class RepetitionDiagnosis {
                 .filter(scaled::isBefore)
                 .toList();
         int futile = Loop.roundsOf(probes.stream()
-                        .filter(time -> Patience.SAME_ROUND.hasPassed(moved, time))
+                        .filter(time -> Patience.SIMULTANEOUS.hasPassed(moved, time))
                         .toList())
                 .size();
         boolean endless = probes.size() >= application.activeTasks().size() + Loop.ROUNDS;
@@ -160,8 +158,8 @@ final class RepetitionDiagnosis {
                 Kind.REBALANCE_LOOP,
                 "probing",
                 probes.size() + " probing rebalances have not balanced the tasks",
-                "Warm-up tasks do not catch up with their changelogs. Check the disks and the network of the new"
-                        + " instances, or raise acceptable.recovery.lag.",
+                "Topoxy sees no warm-up task catch up. Check the disks and the network of their instances,"
+                        + " or raise acceptable.recovery.lag.",
                 probes.get(0)));
     }
 

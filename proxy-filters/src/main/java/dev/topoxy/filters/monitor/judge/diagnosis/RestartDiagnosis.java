@@ -11,6 +11,7 @@ import dev.topoxy.filters.monitor.model.application.MemberHistory.Run;
 import dev.topoxy.filters.monitor.model.application.MemberState;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -48,8 +49,7 @@ final class RestartDiagnosis {
 
     /** A record that cannot be processed ends whichever instance gets its partition, so all runs count together. */
     private Optional<Problem> withoutProgress(Stall stall) {
-        List<Run> ended = inSuccession(runs.stream()
-                .filter(run -> isRestartDuring(stall, run) && (hasEndedSoon(run) || wasRestartedSoon(run))));
+        List<Run> ended = inSuccession(runs.stream().filter(run -> isRestartDuring(stall, run) && mayHaveFailed(run)));
         Loop loop = Loop.ofRuns(application, rounds(ended), Optional.of(stall));
         if (loop.size() == 0) {
             return Optional.empty();
@@ -58,19 +58,25 @@ final class RestartDiagnosis {
         int restarts = loop.size() + (current.isPresent() ? 1 : 0);
         // A longer run restores its state or waits for something. Without any, the record is still there.
         boolean isOver = current.filter(run -> loop.isOutlastedBy(round(run))).isPresent()
-                || Patience.SLOW_ROUND.hasPassed(current.map(Run::end).orElse(loop.end()), application.time());
+                || Patience.SLOW_REPETITION.hasPassed(current.map(Run::end).orElse(loop.end()), application.time());
         if (restarts < Loop.ROUNDS || isOver) {
             return Optional.empty();
         }
         boolean threads = areReplacedThreads(ended, loop);
+        Kind kind = threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP;
+        String title = (threads ? "Threads were replaced " : "Restarted ") + restarts + " times";
+        // The former owner of a partition may still fetch during the first run.
+        Instant firstEnd = ended.get(ended.size() - loop.size()).end();
+        if (stall.partitions().stream()
+                .flatMap(each -> each.fetchedAt().stream())
+                .noneMatch(firstEnd::isBefore)) {
+            String text = "Records wait, and Topoxy has not seen the last runs fetch them. "
+                    + whereToLook(last(ended), threads);
+            return Optional.of(Problem.of(kind, "", title, text, loop.start()));
+        }
+        String text = stall.alternatives() + " " + whereToLook(last(ended), threads) + " " + Advice.EXCEPTIONS;
         return Optional.of(stall.locate(
-                Problem.of(
-                        threads ? Kind.THREAD_LOOP : Kind.RESTART_LOOP,
-                        "",
-                        (threads ? "Threads were replaced " : "Restarted ") + restarts + " times without getting past "
-                                + stall.position(),
-                        (stall.alternatives() + " " + whereToLook(last(ended), threads)).strip(),
-                        loop.start()),
+                Problem.of(kind, "", title + " without getting past " + stall.position(), text.strip(), loop.start()),
                 application));
     }
 
@@ -121,8 +127,8 @@ final class RestartDiagnosis {
 
     /** Only an exception replaces a thread. A process is also ended by its platform. */
     private static String whereToLook(Run run, boolean threads) {
-        return "Look for an exception in the log of " + run.client().located() + ". " + Advice.EXCEPTIONS
-                + (threads ? "" : " Without an exception, look for a memory limit or a failing liveness probe.");
+        return (threads ? "Look" : "Unless a memory limit or a liveness probe ends it, look")
+                + " for an exception in the log of " + run.client().located() + ".";
     }
 
     private MemberState stateOf(Run run) {
@@ -133,11 +139,15 @@ final class RestartDiagnosis {
         return run.left().isPresent() || stateOf(run) == MemberState.GONE;
     }
 
+    private boolean mayHaveFailed(Run run) {
+        return (hasEndedSoon(run) || wasRestartedSoon(run)) && !isRemovedThread(run);
+    }
+
     private boolean hasEndedSoon(Run run) {
         // A client that was too slow leaves, but still runs.
         return hasEnded(run)
                 && !run.left().equals(Optional.of(Trigger.POLL_TIMEOUT))
-                && !Patience.SLOW_ROUND.isOverAfter(run.length());
+                && !Patience.SLOW_REPETITION.isOverAfter(run.length());
     }
 
     /**
@@ -148,7 +158,7 @@ final class RestartDiagnosis {
         // A classic group accepts the next process only after that, so one that runs already is another instance.
         return application.membership().protocol().equals(Optional.of(Protocol.STREAMS))
                 && stateOf(run) == MemberState.SILENT
-                && !Patience.SLOW_ROUND.isOverAfter(run.length())
+                && !Patience.SLOW_REPETITION.isOverAfter(run.length())
                 && runs.stream()
                         .anyMatch(next -> next.follows(run)
                                 && next.client().replica().equals(run.client().replica())
@@ -159,7 +169,7 @@ final class RestartDiagnosis {
     private boolean hasFailed(Run run) {
         boolean killed = run.leavesOnClose() && run.left().isEmpty();
         boolean isShort = run.client().thread().isPresent() && !Patience.SHORT_RUN.isOverAfter(run.length());
-        return (hasEndedSoon(run) || wasRestartedSoon(run)) && (killed || isShort || isReplacedThread(run));
+        return mayHaveFailed(run) && (killed || isShort || isReplacedThread(run));
     }
 
     /** The thread that has replaced one of the latest runs may only be known to another proxy so far. */
@@ -172,22 +182,45 @@ final class RestartDiagnosis {
         return replaced > 0 && replaced >= restarted;
     }
 
-    /**
-     * Returns whether the process has started one thread with another number after this one. A restart may keep the
-     * process id, but it starts all threads together, and with the same numbers.
-     */
+    /** A replacement starts while the failed thread still has its number. A restart uses the same numbers again. */
     private boolean isReplacedThread(Run ended) {
-        List<Run> later = runs.stream()
-                .filter(run -> run.client().isInProcessOf(ended.client()) && run.follows(ended))
+        List<Run> next = nextThreads(ended);
+        return (next.size() == 1 || hasProcessGoneOn(ended))
+                && next.stream()
+                        .noneMatch(run ->
+                                run.client().thread().equals(ended.client().thread()));
+    }
+
+    /** Returns whether the application has ended a thread on purpose, with {@code removeStreamThread}. */
+    private boolean isRemovedThread(Run ended) {
+        return isReplacedThread(ended)
+                ? application.metrics().processes().stream()
+                        .anyMatch(process -> ended.client().processId().equals(Optional.of(process.processId()))
+                                && process.failedThreads().orElse(1) == 0)
+                : hasProcessGoneOn(ended);
+    }
+
+    /** Returns whether another thread ran from before the end of this one until the next had started. */
+    private boolean hasProcessGoneOn(Run ended) {
+        return nextThreads(ended).stream()
+                .limit(1)
+                .anyMatch(next -> siblings(ended)
+                        .anyMatch(other -> other.start().isBefore(ended.end())
+                                && other.start().isBefore(next.start())
+                                && other.end().isAfter(next.start())));
+    }
+
+    /** Returns the threads that the process has next started together. A restart may keep the process id. */
+    private List<Run> nextThreads(Run ended) {
+        List<Run> later = siblings(ended).filter(run -> run.follows(ended)).toList();
+        return later.stream()
+                .filter(run -> !run.follows(later.get(0))
+                        && !Patience.SIMULTANEOUS.hasPassed(later.get(0).start(), run.start()))
                 .toList();
-        if (later.isEmpty()) {
-            return false;
-        }
-        Run next = later.get(0);
-        return !next.client().thread().equals(ended.client().thread())
-                && later.stream()
-                        .skip(1)
-                        .allMatch(run -> run.follows(next) || Patience.SAME_ROUND.hasPassed(next.start(), run.start()));
+    }
+
+    private Stream<Run> siblings(Run of) {
+        return runs.stream().filter(run -> run.client().isInProcessOf(of.client()) && !run.equals(of));
     }
 
     /** Returns as many of the runs as possible, of which each follows the previous one. */

@@ -98,8 +98,7 @@ final class RestoreDiagnosis {
                         who + " has asked for no further records for "
                                 + HumanReadable.duration(Duration.between(restore.movedAt(), application.time()))
                                 + ", with " + HumanReadable.plural(restore.remaining(), "record")
-                                + " left. Its disk or a restore listener may block it, the application may have paused"
-                                + " it, or it may wait for a broker or an open transaction. A thread dump tells which.",
+                                + " left. Unless the application has paused it, a thread dump shows what it waits for.",
                         restore.movedAt())
                 .inTask(restore.tasks().stream().findFirst())
                 .atMember(restore.member());
@@ -134,8 +133,10 @@ final class RestoreDiagnosis {
                 .filter(attempt -> attempt.end().isEmpty())
                 .map(Attempt::start)
                 .findFirst();
-        if (loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < Loop.ROUNDS
-                || Patience.SLOW_ROUND.hasPassed(loop.end(), running.orElse(application.time()))
+        // No probe ends a single thread.
+        if (known.filter(problem -> problem.kind() == Kind.THREAD_LOOP).isPresent()
+                || loop.size() + (running.isPresent() || known.isPresent() ? 1 : 0) < Loop.ROUNDS
+                || Patience.SLOW_REPETITION.hasPassed(loop.end(), running.orElse(application.time()))
                 || running.filter(start -> loop.isOutlastedBy(new Loop.Round(start, application.time())))
                         .isPresent()) {
             return Optional.empty();
@@ -149,7 +150,7 @@ final class RestoreDiagnosis {
                         + ", so a startup or liveness probe must allow that on top of the start of the process.")
                 .orElse("A startup or liveness probe must allow for the whole restore.");
         return Optional.of(Problem.of(
-                known.map(Problem::kind).orElse(Kind.RESTART_LOOP),
+                Kind.RESTART_LOOP,
                 "",
                 last.instance() + " keeps restarting before its restore is complete",
                 loop.size() + " runs have ended while they restored " + HumanReadable.names(last.stores())
@@ -157,8 +158,7 @@ final class RestoreDiagnosis {
                         + HumanReadable.duration(
                                 Duration.between(last.start(), last.end().orElseThrow())) + " with "
                         + HumanReadable.plural(last.remaining(), "record") + " left. " + allow
-                        + " If no probe ends the instance, its exit status or its log shows a memory limit or an"
-                        + " exception.",
+                        + " If no probe ends it, look for a memory limit or an exception.",
                 loop.start()));
     }
 }

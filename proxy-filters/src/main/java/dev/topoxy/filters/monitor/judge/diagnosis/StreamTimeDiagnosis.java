@@ -58,8 +58,8 @@ final class StreamTimeDiagnosis {
                         "A record with a future timestamp is " + place(jump)
                                 + " in partition " + partition.partition() + " of " + partition.topic()
                                 + LagDiagnosis.others(all)
-                                + ". Until the clock catches up, windows and joins drop other records as late, unless"
-                                + " their grace period is longer. A restart does not help. Fix the producer, or correct"
+                                + ". Until the clock catches up, any step that depends on stream time"
+                                + " may drop other records as late. A restart does not help. Fix the producer, or correct"
                                 + " such timestamps in a TimestampExtractor. If you cannot wait for the clock, see"
                                 + " docs/problems.md#rebuild-the-state, which repeats all output.",
                         jump.at())

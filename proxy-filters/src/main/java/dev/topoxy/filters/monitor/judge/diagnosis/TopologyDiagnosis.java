@@ -55,7 +55,7 @@ final class TopologyDiagnosis {
         boolean shareInput = most.topics().stream().filter(isInput).anyMatch(other.topics()::contains);
         String text = difference(other, most, instanceOf)
                 + difference(most, other, instanceOf)
-                + "The leader assigns the tasks of its own topology, so the other members fail or process the wrong"
+                + "The leader assigns the tasks of its own topology, so the other members may fail or process the wrong"
                 + " topics. "
                 + (shareInput
                         ? "If they are versions of one application, roll back, unless you know that the new one keeps"

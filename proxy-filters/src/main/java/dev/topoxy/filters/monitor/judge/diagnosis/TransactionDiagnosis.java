@@ -29,7 +29,7 @@ final class TransactionDiagnosis {
             return List.of();
         }
         Loop loop = Loop.ofEvents(
-                application, timeouts.stream().map(Abort::time).toList(), Patience.SLOW_ROUND, Optional.empty());
+                application, timeouts.stream().map(Abort::time).toList(), Patience.SLOW_REPETITION, Optional.empty());
         if (loop.size() == 0 || loop.isOverdueAt(application.time())) {
 
             return List.of();

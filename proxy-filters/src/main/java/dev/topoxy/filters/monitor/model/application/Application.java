@@ -132,7 +132,7 @@ public record Application(
         boolean wasSilent = membership.rebalances().stream()
                 .filter(removal -> removal.cause() == Cause.TIMED_OUT
                         && !removal.instances().contains(instance)
-                        && !Patience.SAME_ROUND.hasPassed(removal.time(), at))
+                        && !Patience.SIMULTANEOUS.hasPassed(removal.time(), at))
                 .flatMap(removal -> removal.interruptions().stream())
                 .anyMatch(interruption -> interruption.from().isBefore(at));
         return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);

@@ -170,20 +170,41 @@ final class Continuity {
     private void checkReading(Beginning reading) {
         Point before = reachedAt(reading.at());
         Optional<Cause> cause = before.isKnown() ? causeOfJump(before, reading) : Optional.empty();
-        if (cause.isPresent()) {
+        if (hasGoneBackToCut(before, reading)) {
+            add(Cause.TRUNCATED, Effect.SKIPPED, reading.offset(), end, before, reading.at());
+            end = reading.offset();
+            reached = reached.orLater(new Point(Math.min(before.offset(), end), reading.at()));
+        } else if (cause.isPresent()) {
             // A log that was cut off no longer has all that was read.
             long expected = cause.get() == Cause.TRUNCATED
                     ? Math.min(
                             reading.rejected(),
                             facts.log().map(PartitionFacts.Log::end).orElse(0L))
                     : before.offset();
-            addJump(cause.get(), expected, reading.offset(), before, reading.at());
+            if (cause.get() == Cause.RESET
+                    && facts.lookup().stream().allMatch(lookup -> lookup.at().isBefore(before.at()))) {
+                // Nobody has asked where to begin. The log may have been cut off, and have grown again.
+                add(Cause.TRUNCATED, Effect.NONE, reading.offset(), expected, before, reading.at());
+            } else {
+                addJump(cause.get(), expected, reading.offset(), before, reading.at());
+            }
             former = Point.NONE;
             reached = reached.orLater(new Point(reading.offset(), reading.at()));
         } else if (reading.rejected() < 0) {
             checkRepeat(before, reading);
         }
         fetched = fetched.at().isAfter(reading.at()) ? fetched : Point.NONE;
+    }
+
+    /** Returns whether a log has lost records that were read. A Java consumer goes back to the cut without an error. */
+    private boolean hasGoneBackToCut(Point before, Beginning reading) {
+        long read = Math.min(end, Math.max(before.offset(), reading.previous().offset()));
+        return !topicId.isEmpty()
+                && facts.log()
+                        .filter(log -> log.end() < read
+                                && reading.offset() <= log.end()
+                                && reading.offset() > log.start().orElse(0))
+                        .isPresent();
     }
 
     private Point reachedAt(Instant at) {
@@ -276,6 +297,8 @@ final class Continuity {
         facts.commit()
                 .filter(commit -> facts.committed() >= 0 && !commit.since().isAfter(until))
                 .filter(commit -> !commit.confirmedAt().isBefore(reached.at()))
+                // A running consumer keeps committing its offset in a deleted topic.
+                .filter(commit -> !commit.since().isBefore(recreatedAt))
                 .ifPresent(this::committed);
         fetched = fetched.at().isAfter(reached.at()) ? fetched : Point.NONE;
     }

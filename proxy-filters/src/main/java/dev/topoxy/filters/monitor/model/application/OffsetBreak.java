@@ -39,7 +39,7 @@ public record OffsetBreak(
         COMMIT_LOST,
         /** The topic was deleted, and created again. */
         RECREATED,
-        /** The log has become shorter. */
+        /** The log has become shorter. Without an effect, that is only one explanation for a step back. */
         TRUNCATED,
         /** A restore began after the start of what was logged. Window stores expect that. */
         TRIMMED,
@@ -69,7 +69,7 @@ public record OffsetBreak(
 
     /** Returns false while the break may still turn out to be a step of a reset. */
     public boolean isSettled(Instant now) {
-        return (cause != Cause.COMMIT_LOST && cause != Cause.RECREATED) || Patience.RESET.hasPassed(at, now);
+        return (cause != Cause.COMMIT_LOST && cause != Cause.RECREATED) || Patience.TRANSIENT.hasPassed(at, now);
     }
 
     /** Returns this break as a step of a reset, if another step was seen since the application last got further. */

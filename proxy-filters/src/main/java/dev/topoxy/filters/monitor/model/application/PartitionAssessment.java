@@ -153,6 +153,7 @@ final class PartitionAssessment {
                                 : Optional.empty())
                 .member(figures.partition().member().map(Member::id))
                 .readAt(now.toOptional(progress.readAt()).orElse(Instant.EPOCH))
+                .fetchedAt(facts.fetch().map(PartitionFacts.Fetch::at))
                 .readElsewhere(progress.isReadElsewhere())
                 .commit(facts.commit()
                         .filter(any -> facts.committed() >= 0)

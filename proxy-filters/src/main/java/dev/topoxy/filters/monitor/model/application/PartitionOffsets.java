@@ -18,6 +18,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param whyUnknown why the state or the backlog is unknown
  * @param member id of the member that has the partition, if that member uses a proxy
  * @param readAt last time at which the group read this partition through a proxy, or a member had it
+ * @param fetchedAt last time at which a proxy saw the group fetch it
  * @param readElsewhere whether its offset has been committed without a proxy since then
  * @param commit empty if the group has never committed this partition, or if that is not known yet
  * @param log the last known bounds of the partition, which may be old
@@ -40,6 +41,7 @@ public record PartitionOffsets(
         Optional<String> whyUnknown,
         Optional<String> member,
         Instant readAt,
+        Optional<Instant> fetchedAt,
         boolean readElsewhere,
         Optional<Commit> commit,
         Optional<Log> log,
@@ -175,6 +177,7 @@ public record PartitionOffsets(
         private Optional<String> whyUnknown = Optional.empty();
         private Optional<String> member = Optional.empty();
         private Instant readAt = Instant.EPOCH;
+        private Optional<Instant> fetchedAt = Optional.empty();
         private boolean readElsewhere;
         private Optional<Commit> commit = Optional.empty();
         private Optional<Log> log = Optional.empty();
@@ -207,6 +210,11 @@ public record PartitionOffsets(
 
         public Builder readAt(Instant readAt) {
             this.readAt = readAt;
+            return this;
+        }
+
+        public Builder fetchedAt(Optional<Instant> fetchedAt) {
+            this.fetchedAt = fetchedAt;
             return this;
         }
 
@@ -288,6 +296,7 @@ public record PartitionOffsets(
                     whyUnknown,
                     member,
                     readAt,
+                    fetchedAt,
                     readElsewhere,
                     commit,
                     log,

@@ -51,7 +51,7 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
         long now = commit.since().toEpochMilli();
         // A clock that is always ahead, at a producer or here, makes no jump.
         long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
-        boolean jumps = Patience.FUTURE.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
+        boolean jumps = Patience.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
         Jump next = new Jump(
                 advances ? previous : Math.min(start, commit.offset()),
                 commit.offset(),

@@ -17,8 +17,6 @@ public enum Patience {
             Duration.ofMinutes(1),
             "An application that neither runs a member nor fetches has stopped, and a silent member is missed. A job gets its usual pause and a quarter on top."),
 
-    REMOVAL_SHOWN(Duration.ofMinutes(30), "A removed member is reported, unless others have taken over its tasks."),
-
     // Partitions.
     OFFSETS(Duration.ofSeconds(20), "An offset that no broker has confirmed is unknown."),
     COMMIT(Duration.ofSeconds(30), "A commit is due. The application's own interval counts if it is longer."),
@@ -37,22 +35,20 @@ public enum Patience {
     USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
     DELAY_KEPT(Duration.ofHours(6), "The shortest delay of a topic remains its usual one, at least."),
 
-    RESET(
-            Duration.ofSeconds(15),
-            "Lost offsets or a new changelog are a problem, unless the other follows as in a reset."),
-    FUTURE(Duration.ofMinutes(1), "A stream time that jumps this far ahead of the clock is a problem."),
     STREAM_TIME(
-            Duration.ofMinutes(1), "A stream time stands or trails. Two commit intervals count if they are longer."),
+            Duration.ofMinutes(1),
+            "A stream time is ahead, trails or stands if it is this far from the clock. For the last two, two commit intervals count if they are longer."),
 
     // Errors.
-    ATTEMPT(Duration.ofSeconds(10), "A fatal error without a success, or a join without an assignment, is a problem."),
+    ATTEMPT(
+            Duration.ofSeconds(10),
+            "A fatal error is a problem if no success follows, and so is a join if no assignment follows."),
     TRANSIENT(
             Duration.ofSeconds(15),
-            "A missing topic or replica, a quota, a transaction timeout, mixed topologies and a restore are reported."),
+            "What often passes by itself is reported: a missing topic or replica, a quota, a transaction timeout, mixed topologies, a restore, or half of an application reset."),
     OUTAGE(Duration.ofMinutes(1), "Any other error that clients keep retrying is a problem."),
-    STEADY_RUN(
-            InstanceHeartbeats.STEADY, "An error is over if an instance has joined after it, and has run this long."),
-    TAKEOVER(Duration.ofSeconds(90), "An error is over if an instance keeps running this long after it."),
+    STEADY_RUN(InstanceHeartbeats.STEADY, "An error is over once an instance that joined after it has run this long."),
+    TAKEOVER(Duration.ofSeconds(90), "An error is over once an older instance has outlived it by this long."),
 
     // Brokers.
     RESPONSE(
@@ -63,16 +59,21 @@ public enum Patience {
             "A slow broker, or Topoxy's repeated stalls, are a problem if they cost a thread this much of a minute."),
 
     // Repetitions.
-    SAME_ROUND(Duration.ofSeconds(10), "Events within this time are one round of a loop."),
-    NEXT_ROUND(Duration.ofMinutes(2), "Rounds that are further apart do not start a loop."),
-    SLOW_ROUND(
+    SIMULTANEOUS(
+            Duration.ofSeconds(10), "Events within this time count as one, such as the failures of several threads."),
+    REPETITION(Duration.ofMinutes(2), "Three rejoins or aborts are a loop if each follows the last within this time."),
+    SLOW_REPETITION(
             Duration.ofMinutes(10),
-            "The same for timeouts, and while nothing is committed. A longer run is in no loop."),
-    LATE_ROUND(Duration.ofSeconds(45), "A loop ends when its next round is this late."),
-    SHORT_RUN(Duration.ofSeconds(90), "A stream thread that ends sooner has failed. A later restart starts no loop."),
+            "Timeouts, and failures without a commit in between, are a loop even if they are this far apart."),
+    LOOP_END(
+            Duration.ofSeconds(45),
+            "A loop ends when its next failure is this late. With a failure every 30 s, that is 75 s after the last."),
+    SHORT_RUN(
+            Duration.ofSeconds(90),
+            "Three restarts are a loop if the runs, and the pauses between them, are shorter than this."),
 
     // Reports of clients.
-    DROPS(Duration.ofMinutes(2), "Dropped records are a problem."),
+
     POLL(Duration.ofMinutes(3), "A stream thread that does not poll is a problem."),
     IMBALANCE(Duration.ofMinutes(10), "A hot partition and uneven tasks are problems."),
 
@@ -97,7 +98,7 @@ public enum Patience {
             "Lost records are reported, unless the application catches up. Brokers delete records every five minutes."),
     EVENT_SHOWN(
             Duration.ofSeconds(30),
-            "An event that is over, such as the death of a thread, is reported at least this long."),
+            "A single event, such as the death of a thread or the removal of a member, is shown this long."),
 
     // Webhooks.
     FIRST_MESSAGE(Duration.ofSeconds(6), "A new problem is sent."),

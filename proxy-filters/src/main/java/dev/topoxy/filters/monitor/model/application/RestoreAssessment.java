@@ -179,7 +179,7 @@ public final class RestoreAssessment {
             // An older read is left from an earlier time with the task.
             boolean isOfThisTime = awaitedInputs(member, read)
                     .flatMap(input -> input.lookup().stream())
-                    .anyMatch(lookup -> !Patience.SAME_ROUND.hasPassed(read.askedAt(), lookup.at()));
+                    .anyMatch(lookup -> !Patience.SIMULTANEOUS.hasPassed(read.askedAt(), lookup.at()));
             // A thread pauses its standby tasks when it gets an active one.
             return isOfThisTime && (!mayBeStandby || read.askedAt().isAfter(member.tasksChanged()));
         }
@@ -269,7 +269,7 @@ public final class RestoreAssessment {
         Optional<Run> run = runOf(member);
         Read read = firstOf(latest, run.map(Run::start).orElse(Instant.EPOCH));
         Predicate<Instant> ledToIt = time ->
-                !Patience.RESTART.hasPassed(time, read.since()) && !Patience.SAME_ROUND.hasPassed(read.since(), time);
+                !Patience.RESTART.hasPassed(time, read.since()) && !Patience.SIMULTANEOUS.hasPassed(read.since(), time);
         Optional<Run> started = run.filter(each -> ledToIt.test(each.start()));
         boolean hasRestarted = started.stream()
                 .anyMatch(next -> application.memberHistory().runs().stream()
@@ -291,7 +291,7 @@ public final class RestoreAssessment {
         // Only if others ran before is it certain that this is no restart.
         boolean joinsOthers = started.stream()
                 .allMatch(own -> application.memberHistory().runs().stream()
-                        .anyMatch(other -> Patience.SAME_ROUND.hasPassed(other.start(), own.start())));
+                        .anyMatch(other -> Patience.SIMULTANEOUS.hasPassed(other.start(), own.start())));
         return wasRebalanced && joinsOthers ? Reason.NEW_TASK : Reason.NO_STATE;
     }
 

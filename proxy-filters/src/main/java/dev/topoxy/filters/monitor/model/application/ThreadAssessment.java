@@ -143,7 +143,7 @@ record ThreadAssessment(
             case SILENT -> Verdict.of(Activity.UNKNOWN);
             case GONE -> measured;
             case JOINING -> measured.activity() == Activity.UNKNOWN ? Verdict.of(Activity.REBALANCING) : measured;
-            case RUNNING -> hasNothingToRead() ? Verdict.of(whileUnassigned()) : measured;
+            case RUNNING -> member.orElseThrow().hasNothingToRead() ? Verdict.of(whileUnassigned()) : measured;
         };
     }
 
@@ -153,14 +153,6 @@ record ThreadAssessment(
 
     private MemberState state() {
         return member.map(application::stateOf).orElse(MemberState.GONE);
-    }
-
-    private boolean hasNothingToRead() {
-        return member.flatMap(known -> known.tasks()
-                        .map(tasks -> tasks.active().isEmpty())
-                        .or(() ->
-                                known.partitions().map(owned -> owned.byTopic().isEmpty())))
-                .orElse(false);
     }
 
     private Activity whileUnassigned() {

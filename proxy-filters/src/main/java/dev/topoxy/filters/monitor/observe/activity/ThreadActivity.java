@@ -1,10 +1,7 @@
 package dev.topoxy.filters.monitor.observe.activity;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -34,27 +31,5 @@ public record ThreadActivity(
     /** Returns the newest span. */
     public Optional<Span> now() {
         return spans.isEmpty() ? Optional.empty() : Optional.of(spans.get(spans.size() - 1));
-    }
-
-    /** Returns the time that each activity has taken since a moment. */
-    public Map<Activity, Duration> timesSince(Instant start) {
-        Map<Activity, Duration> times = new EnumMap<>(Activity.class);
-        for (Span span : spans) {
-            if (span.to.isAfter(start)) {
-                times.merge(
-                        span.activity,
-                        Duration.between(span.from.isAfter(start) ? span.from : start, span.to),
-                        Duration::plus);
-            }
-        }
-        return times;
-    }
-
-    /** Returns the activity that has taken most time since a moment. */
-    public Activity mainSince(Instant start) {
-        return timesSince(start).entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse(Activity.UNKNOWN);
     }
 }

@@ -71,8 +71,10 @@ final class TrackedFetch {
         lastSession = session;
     }
 
-    void outOfRange() {
-        rejected = offset;
+    /** Records an error. The next fetch may reach another log of the same name, so it is a beginning. */
+    void failed(boolean outOfRange) {
+        lastSession = null;
+        rejected = outOfRange ? offset : rejected;
     }
 
     /** Records that the broker has served a fetch. Returns the offset that it had rejected before, or -1. */

@@ -102,9 +102,7 @@ final class TrackedPartition {
     /** Records that the broker has rejected a fetch. */
     void failed(FetchSession session, boolean outOfRange) {
         leave(session);
-        if (outOfRange) {
-            fetch.outOfRange();
-        }
+        fetch.failed(outOfRange);
     }
 
     /** Records that a session has stopped to report this partition. */

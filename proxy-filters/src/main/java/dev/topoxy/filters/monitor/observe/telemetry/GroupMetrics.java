@@ -98,7 +98,7 @@ final class GroupMetrics {
             double firstIncrease = isNew(pushed) ? total : 0;
             totals.add(series, previous == null ? firstIncrease : previous.increaseUntil(series, total));
         });
-        return members.tryPut(memberId, MemberMetrics.of(clientId, pushed, previous, pushedNanos));
+        return members.tryPut(memberId, MemberMetrics.of(clientId, pushed, previous, isNew(pushed), pushedNanos));
     }
 
     /**

@@ -64,16 +64,20 @@ public record MemberMetrics(
     /**
      * Returns the state of a member after a push to this proxy.
      *
-     * @param previous state before the push, or null if the member is new
+     * @param previous state before the push, or null if the member was unknown
+     * @param isNew whether an unknown member has just started, so that all its drops are recent
      */
-    static MemberMetrics of(String clientId, PushedMetrics pushed, @Nullable MemberMetrics previous, long now) {
+    static MemberMetrics of(
+            String clientId, PushedMetrics pushed, @Nullable MemberMetrics previous, boolean isNew, long now) {
         Map<SeriesKey, Series> series = new LinkedHashMap<>();
         Map<SeriesKey, RecentDrops> drops = new HashMap<>();
         Map<SeriesKey, RecentTotals> produced = new HashMap<>();
         pushed.values().forEach((key, value) -> {
             double rate = Double.NaN;
-            if (previous != null && key.metric() == ClientMetric.RECORDS_DROPPED) {
-                RecentDrops recent = previous.dropsUntil(key, value, now);
+            if ((previous != null || isNew) && key.metric() == ClientMetric.RECORDS_DROPPED) {
+                RecentDrops recent = previous == null
+                        ? RecentDrops.NONE.with(new RecentDrops.Period(now, now, value))
+                        : previous.dropsUntil(key, value, now);
                 rate = recent.count(now);
                 if (rate > 0) {
                     drops.put(key, recent);

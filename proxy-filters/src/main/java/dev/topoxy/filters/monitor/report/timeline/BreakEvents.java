@@ -36,7 +36,7 @@ final class BreakEvents {
                 .forEach(each -> {
                     List<OffsetBreak> event = latest.get(each.cause());
                     if (event == null
-                            || Patience.SAME_ROUND.hasPassed(last(event).at(), each.at())) {
+                            || Patience.SIMULTANEOUS.hasPassed(last(event).at(), each.at())) {
                         event = new ArrayList<>();
                         latest.put(each.cause(), event);
                         events.add(event);
@@ -78,6 +78,11 @@ final class BreakEvents {
                         "They have expired, or were deleted. The next start begins where auto.offset.reset says.");
             case RECREATED ->
                 Account.of(Severity.INFO, "Somebody deleted " + topics(breaks) + ", and created it again.", "");
+            case TRUNCATED ->
+                Account.of(
+                        Severity.WARNING,
+                        "The application went back by " + records(breaks) + ".",
+                        "Unless it meant to, the log was cut off, as after an unclean leader election.");
             default -> Account.of(Severity.INFO, "The offsets were reset.", effects(breaks));
         };
     }

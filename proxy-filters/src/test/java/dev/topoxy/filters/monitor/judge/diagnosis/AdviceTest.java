@@ -9,17 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.Bookmark;
+import dev.topoxy.filters.monitor.model.application.Ledger;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Blockage;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
+import dev.topoxy.filters.monitor.model.application.PartitionTime;
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.observe.offset.Trail.Point;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.filters.monitor.observe.traffic.GroupErrors;
@@ -35,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -50,6 +56,8 @@ class AdviceTest {
 
     private final List<ThreadActivity> threads = new ArrayList<>();
     private final List<StreamThread> reports = new ArrayList<>();
+    private final List<Member> members = new ArrayList<>(
+            List.of(Member.builder("m1", CLIENT, "10.42.3.18", NOW).build()));
     private GroupKind kind = GroupKind.STREAMS;
 
     /** Adds a thread that has done one thing after the other in the last two minutes, each for the same time. */
@@ -67,7 +75,7 @@ class AdviceTest {
     private Application.Builder shop() {
         return Application.builder("shop", NOW)
                 .membership(new Membership(
-                        List.of(Member.builder("m1", CLIENT, "10.42.3.18", NOW).build()),
+                        members,
                         List.of(),
                         OptionalInt.empty(),
                         Optional.of(Protocol.CLASSIC),
@@ -196,13 +204,13 @@ class AdviceTest {
     void a_blocked_consumer_gets_the_causes_that_its_polls_leave() {
         kind = GroupKind.CONSUMER;
         thread(1, PROCESSING);
-        assertThat(blocked()).contains("It hangs, has paused these partitions, or keeps failing", "thread dump");
+        assertThat(blocked()).contains("If it hangs", "paused", "keeps failing", "thread dump");
         polled(90);
         assertThat(blocked()).contains("thread dump");
 
         polled(1);
 
-        assertThat(blocked()).contains("does not hang", "paused", "failing").doesNotContain("thread dump");
+        assertThat(blocked()).contains("keeps polling", "paused", "failing").doesNotContain("thread dump");
     }
 
     @Test
@@ -212,5 +220,91 @@ class AdviceTest {
         polled(0);
 
         assertThat(blocked()).contains("KafkaStreams.pause()").doesNotContain("thread dump");
+    }
+
+    @Test
+    void no_further_instance_is_advised_while_one_is_idle() {
+        members.add(Member.builder("m2", CLIENT, "10.42.3.19", NOW)
+                .tasks(Optional.of(new Tasks(List.of(), List.of(), List.of())))
+                .build());
+
+        assertThat(behindIn(2)).contains("1 thread got nothing to read").doesNotContain("add threads");
+    }
+
+    private static PartitionOffsets behind(String topic, int number, String member, long records) {
+        return PartitionOffsets.builder(new TopicPartition(topic, number), PartitionState.BEHIND)
+                .member(Optional.of(member))
+                .backlog(Optional.of(new Backlog(939, records, records, WAITED, WAITED, false)))
+                .trend(Optional.of(new Trend(WAITED, 10, 2)))
+                .build();
+    }
+
+    @Test
+    void a_consumer_with_one_partition_of_each_topic_needs_another_assignor() {
+        kind = GroupKind.CONSUMER;
+
+        assertThat(adviceFor(behind("payments", 0, "m1", 1_000), behind("refunds", 0, "m1", 1_000)))
+                .contains("its 2 topics", "range assignor")
+                .doesNotContain("add threads");
+    }
+
+    @Test
+    void the_advice_stays_when_the_highest_lag_passes_to_another_member() {
+        thread(1, PROCESSING);
+        thread(2, Activity.UNKNOWN);
+
+        assertThat(adviceFor(behind("payments", 0, "m1", 900), behind("payments", 1, "m2", 1_100)))
+                .isEqualTo(adviceFor(behind("payments", 0, "m1", 1_100), behind("payments", 1, "m2", 900)));
+    }
+
+    @Test
+    void the_advice_stays_for_a_minute_while_two_activities_take_turns() {
+        thread(
+                1,
+                IntStream.range(0, 24)
+                        .mapToObj(turn -> turn % 2 == 0 ? PROCESSING : REBALANCING)
+                        .toArray(Activity[]::new));
+
+        assertThat(IntStream.rangeClosed(1, 12)
+                        .mapToObj(ticks -> Application.builder("shop", NOW.minusSeconds(5L * ticks))
+                                .activity(shop().build().activity())
+                                .build())
+                        .map(shop -> MainActivity.ofMember(shop, Optional.of("m1"), NOW.minus(WAITED)))
+                        .distinct())
+                .hasSize(1);
+    }
+
+    @Test
+    void a_consumer_that_reads_on_without_a_commit_is_not_called_blocked() {
+        kind = GroupKind.CONSUMER;
+        polled(1);
+        PartitionTime time = new PartitionTime(-1, Instant.EPOCH, Optional.empty());
+        Point fetched = new Point(1_939, NOW);
+        Bookmark reading = new Bookmark(
+                "payments",
+                0,
+                "",
+                Instant.EPOCH,
+                Point.NONE,
+                Point.NONE,
+                Instant.EPOCH,
+                fetched,
+                -1,
+                -1,
+                -1,
+                1,
+                Set.of(),
+                time);
+        PartitionOffsets uncommitted = partition(0, PartitionState.BLOCKED)
+                .blockage(Optional.of(new Blockage(939, 1_000, WAITED)))
+                .build();
+
+        Problem problem = LagDiagnosis.of(shop().offsets(Offsets.group(uncommitted))
+                        .ledger(new Ledger(List.of(reading), List.of(), Instant.EPOCH, Instant.EPOCH))
+                        .build())
+                .get(0);
+
+        assertThat(problem.title()).startsWith("Commits stand at offset 939");
+        assertThat(problem.text()).contains("Check that it commits").doesNotContain("pause", "fail", "hang");
     }
 }

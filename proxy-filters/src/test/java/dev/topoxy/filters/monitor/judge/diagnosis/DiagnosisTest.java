@@ -148,6 +148,8 @@ class DiagnosisTest {
 
     @Test
     void dropped_records_are_reported_unless_they_are_few() {
+        metrics.drop("0_2", 99, 99);
+        assertThat(Diagnosis.of(shop(), true)).isEmpty();
         metrics.drop("0_2", 9);
         assertThat(Diagnosis.of(shop(), true)).isEmpty();
         metrics.drop("0_2", 1_204);
@@ -170,7 +172,7 @@ class DiagnosisTest {
             tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()));
             assertThat(tracker.reported("shop"))
                     .as("after %d s", second)
-                    .hasSize(second >= 120 && second < last + 65 ? 1 : 0);
+                    .hasSize(second >= 10 && second < last + 65 ? 1 : 0);
         }
     }
 
@@ -215,7 +217,8 @@ class DiagnosisTest {
 
         Problem problem = only(Kind.THREAD_DIED);
         assertThat(problem.title()).isEqualTo("1 thread died");
-        assertThat(problem.text()).startsWith("7 threads of shop-0 are alive.");
+        assertThat(problem.text()).contains("the log of shop-0").doesNotContainIgnoringCase("restart");
+        assertThat(problem.kind().severity()).isEqualTo(Problem.Severity.INFO);
 
         now = NOW.plusSeconds(10);
         rebalances.add(new Rebalance(1, now, Cause.JOINED, List.of("m2"), List.of("shop-0"), List.of()));
@@ -225,7 +228,7 @@ class DiagnosisTest {
     private static Rebalance removal(int number, Optional<Instant> to) {
         return new Rebalance(
                 number,
-                NOW.minusSeconds(60),
+                to.orElse(NOW).minusSeconds(20),
                 Cause.TIMED_OUT,
                 List.of("m9"),
                 List.of("shop-2"),
@@ -248,7 +251,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void an_instance_that_disappears_is_reported_until_others_run_its_tasks() {
+    void an_instance_that_disappears_is_reported_for_half_a_minute() {
         rebalances.add(removal(7, Optional.empty()));
         assertThat(only(Kind.MEMBER_REMOVED).text()).contains("Its 2 tasks stopped");
 
@@ -417,19 +420,18 @@ class DiagnosisTest {
 
     @Test
     void a_problem_is_reported_once_it_has_lasted_and_until_it_has_been_gone_for_a_while() {
-        metrics.drop("0_2", 1_204);
-        List<Problem> found = Diagnosis.of(shop(), true);
+        List<Problem> found = List.of(Problem.of(Kind.UNEVEN_TASKS, "", "Uneven", "", NOW));
         ProblemHistory history = ProblemHistory.NONE;
-        for (int seconds = 0; seconds < 120; seconds += 10) {
+        for (int seconds = 0; seconds < 600; seconds += 10) {
             history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(120));
+        history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(600));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(125));
+        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(605));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(130));
+        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(610));
         assertThat(history.entries()).isEmpty();
 
         ProblemHistory peak = ProblemHistory.NONE
@@ -447,5 +449,14 @@ class DiagnosisTest {
         assertThat(HumanReadable.duration(Duration.ofSeconds(725))).isEqualTo("12 min");
         assertThat(HumanReadable.names(List.of("a", "b", "c"))).isEqualTo("a, b and c");
         assertThat(HumanReadable.names(List.of("a", "b", "c", "d", "e"))).isEqualTo("a, b, c and 2 more");
+    }
+
+    @Test
+    void one_burst_of_dropped_records_is_reported_at_once() {
+        metrics.drop("0_2", 2_000, 2_000);
+
+        ProblemHistory history = ProblemHistory.NONE.after(MetricsDiagnosis.of(shop()), Instant.EPOCH, Norm.NONE, NOW);
+
+        assertThat(history.reported()).extracting(Problem::kind).containsExactly(Kind.RECORDS_DROPPED);
     }
 }

@@ -6,6 +6,9 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
+import dev.topoxy.filters.testkit.Offsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -238,6 +241,46 @@ class RestartDiagnosisTest {
             shop.leave(job);
             shop.pass(50);
         }
+        assertThat(shop.found).isEmpty();
+    }
+
+    @Test
+    void no_record_is_blamed_for_runs_that_end_before_they_fetch() {
+        Instant since = shop.now;
+        shop.offsets = () -> {
+            PartitionOffsets waiting = Offsets.partition("payments", 0, 939, 2_000, since, shop.now);
+            return Offsets.group(PartitionOffsets.builder(waiting.name(), waiting.state())
+                    .commit(waiting.commit())
+                    .backlog(waiting.backlog())
+                    .fetchedAt(Optional.of(since))
+                    .build());
+        };
+        shop.pass(10);
+        for (int process = 1; process <= 3; process++) {
+            run(process, 1, 3, 20);
+        }
+
+        assertThat(leading().title()).isEqualTo("Restarted 3 times");
+        assertThat(leading().offset()).isEmpty();
+        assertThat(leading().command()).isEmpty();
+    }
+
+    /** Kafka Streams removes its oldest thread, and gives a new one the lowest free number. */
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void threads_that_are_added_and_removed_are_no_loop(boolean recordsWait) {
+        Origin oldest = shop.start(1, 1);
+        if (recordsWait) {
+            shop.getStuck(0);
+        }
+        for (int round = 1; round <= 10; round++) {
+            shop.pass(4);
+            Origin added = shop.start(1, 1 + round % 2);
+            shop.pass(4);
+            shop.leave(oldest);
+            oldest = added;
+        }
+
         assertThat(shop.found).isEmpty();
     }
 }

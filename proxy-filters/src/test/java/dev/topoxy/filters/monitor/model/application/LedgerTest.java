@@ -71,10 +71,14 @@ class LedgerTest {
     }
 
     private void commit(long offset, long end) {
+        commit(offset, now, end);
+    }
+
+    private void commit(long offset, Instant since, long end) {
         input = new PartitionFacts(
                 INPUT,
                 0,
-                Optional.of(new PartitionFacts.Commit(offset, -1, now, now)),
+                Optional.of(new PartitionFacts.Commit(offset, -1, since, now)),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -220,5 +224,33 @@ class LedgerTest {
         step();
 
         assertThat(harm()).isEmpty();
+    }
+
+    @Test
+    void a_consumer_that_goes_back_to_where_its_input_was_cut_off_shows_the_loss() {
+        commit(1_000, 820);
+        begin(INPUT, 800, -1, false);
+
+        assertThat(harm()).containsExactly(tuple(INPUT, Cause.TRUNCATED, Effect.SKIPPED, 800L, 1_000L));
+    }
+
+    @Test
+    void a_running_consumer_that_goes_back_in_a_log_of_full_length_was_not_reset() {
+        commit(1_000, 1_100);
+        begin(INPUT, 800, -1, false);
+
+        assertThat(ledger.breaks())
+                .extracting(OffsetBreak::cause, OffsetBreak::effect)
+                .containsExactly(tuple(Cause.TRUNCATED, Effect.NONE));
+    }
+
+    @Test
+    void the_repeated_commit_of_an_old_offset_does_not_hide_what_is_skipped_in_a_new_input() {
+        Instant committed = input.commit().orElseThrow().since();
+        create(INPUT, "second");
+        commit(1_000, committed, 300);
+        begin(INPUT, 300, 1_000, false);
+
+        assertThat(harm()).containsExactly(tuple(INPUT, Cause.RECREATED, Effect.SKIPPED, 0L, 300L));
     }
 }

@@ -134,7 +134,9 @@ class LagProblemsTest {
         consumer.blocked = true;
         consumer.fetchesInBackground = fetchesInBackground;
         Problem problem = expect(Kind.NO_PROGRESS, 75);
-        assertThat(problem.title()).matches("Blocked at offset \\d+ of payments, partition \\d");
+        assertThat(problem.title())
+                .matches((fetchesInBackground ? "Commits stand" : "Blocked")
+                        + " at offset \\d+ of payments, partition \\d");
         assertThat(problem.text()).startsWith("shop-0-0 committed nothing for 1 min");
 
         consumer.blocked = false;

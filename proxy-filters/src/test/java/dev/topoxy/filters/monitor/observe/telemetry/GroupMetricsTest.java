@@ -270,6 +270,13 @@ class GroupMetricsTest {
     }
 
     @Test
+    void what_a_new_member_drops_before_its_first_report_is_recent() {
+        group.tryReport("a", CLIENT, new PushedMetrics("", restoring(0, 2_000), NEW, false), now);
+
+        assertThat(droppedPerMinute()).hasValue(2_000);
+    }
+
+    @Test
     void dropped_records_are_reported_for_one_minute() {
         report("a", restoring(0, 1000));
         assertThat(droppedPerMinute()).isEmpty();
