@@ -2,7 +2,6 @@ package dev.topoxy.core.address;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An unresolved network address.
@@ -52,17 +51,6 @@ public record HostPort(String host, int port) {
     private static String canonical(String host) {
         String lower = host.toLowerCase(Locale.ROOT);
         return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
-    }
-
-    /** Written out, because Java needs some 30 ms to generate the first such method of a record, and the start waits. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof HostPort that && port == that.port && host.equals(that.host);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * host.hashCode() + port;
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.topoxy.core.wire;
 
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A range of versions of one API.
@@ -36,17 +35,6 @@ public record ApiVersionRange(short min, short max) {
         short low = (short) Math.max(min, other.min);
         short high = (short) Math.min(max, other.max);
         return low <= high ? Optional.of(new ApiVersionRange(low, high)) : Optional.empty();
-    }
-
-    /** Written out, because Java needs some 30 ms to generate the first such method of a record, and a client waits. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ApiVersionRange that && min == that.min && max == that.max;
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * min + max;
     }
 
     @Override
