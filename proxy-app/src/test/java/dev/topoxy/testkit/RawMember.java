@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
@@ -81,6 +82,18 @@ public final class RawMember {
     /** Sends a heartbeat without changes. */
     public StreamsGroupHeartbeatResponseData heartbeat() throws IOException {
         sendHeartbeat();
+        return readHeartbeat();
+    }
+
+    /** Sends a heartbeat which confirms that the member has exactly these tasks. */
+    public StreamsGroupHeartbeatResponseData confirm(List<Integer> partitions) throws IOException {
+        TaskIds tasks = new TaskIds().setSubtopologyId("0").setPartitions(partitions);
+        client.send(
+                heartbeatRequest()
+                        .setActiveTasks(partitions.isEmpty() ? List.of() : List.of(tasks))
+                        .setStandbyTasks(List.of())
+                        .setWarmupTasks(List.of()),
+                version);
         return readHeartbeat();
     }
 

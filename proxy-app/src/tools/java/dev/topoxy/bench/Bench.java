@@ -78,6 +78,7 @@ final class Bench {
             runIfSelected(Workloads.TELEMETRY, () -> measureTelemetry(testbed));
             runIfSelected(Workloads.PAGE, () -> measurePage(testbed));
             runIfSelected(Workloads.FLEET, () -> measureFleet(testbed));
+            runIfSelected(Workloads.SCALE, () -> measureScale(testbed));
         }
         runIfSelected(Workloads.DIAGNOSIS, () -> DiagnosisMeasurement.run(samples));
         print("Results: " + options.out().resolve("latest.md"));
@@ -258,6 +259,16 @@ final class Bench {
             for (int round = 1; round <= Math.min(options.rounds(), FleetMeasurement.MAX_ROUNDS); round++) {
                 print("fleet, round " + round);
                 fleet.round(round);
+            }
+        }
+    }
+
+    private void measureScale(Testbed testbed) throws IOException {
+        try (ScaleMeasurement scale = new ScaleMeasurement(testbed, samples)) {
+            scale.prepare();
+            for (int applications : List.of(Math.max(1, options.applications() / 10), options.applications())) {
+                print("scale: " + applications + " applications join ...");
+                scale.measure(applications);
             }
         }
     }

@@ -21,6 +21,7 @@ enum BenchMetric {
     READY_MILLIS("ready ms", 0),
     REBALANCE_MILLIS("rebalance ms", 0),
     BURST_MILLIS("joins at once ms", 1),
+    TICK_MILLIS("tick ms", 1),
     DIAGNOSIS_SECONDS("diagnosis s", 0),
     BOUND_SECONDS("bound s", 0),
     END_SECONDS("end s", 0),

@@ -1,7 +1,6 @@
 package dev.topoxy.bench;
 
 import dev.topoxy.testkit.ChildJvm;
-import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.ProxyProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -61,13 +60,6 @@ final class CommandProxy implements BenchRoute {
             proxy.close();
             throw new IllegalStateException(name + " does not listen at " + listen + "\n" + process.logTail(), e);
         }
-    }
-
-    /** Starts another distribution of Topoxy with its default settings. */
-    static CommandProxy baseline(Path distribution, String broker, Path directory) {
-        String command = "'" + distribution.resolve("bin/topoxy") + "' --bootstrap-servers {broker} --listen {listen}";
-        return start(
-                BASELINE, command, FreePorts.consecutive(PORTS), broker, broker, directory.resolve("baseline.log"));
     }
 
     private static boolean accepts(int port, ChildJvm process) {

@@ -31,7 +31,8 @@ record LatencyWorkload(String name, RequestKind kind, int connections) implement
         }
     }
 
-    private Map<BenchMetric, Double> measure(Testbed testbed, BenchRoute route) {
+    /** Like {@link #run}, but leaves the {@link BenchApplication} to the caller. */
+    Map<BenchMetric, Double> measure(Testbed testbed, BenchRoute route) {
         int perConnection =
                 Math.max(1, testbed.options().rate() * testbed.options().seconds() / connections);
         long interval = 1_000_000_000L * connections / testbed.options().rate();

@@ -20,9 +20,10 @@ import java.util.Optional;
  * @param routes ends of the names of the routes to measure; an empty text selects all
  * @param rate requests per second of the latency workloads
  * @param seconds duration of a latency or streams run
+ * @param applications size of the scale workload
  * @param jdks home directories of the JDKs whose start time is measured
  * @param proxies commands that start additional proxies, by name; see {@link CommandProxy}
- * @param baseline another distribution of Topoxy, which is then the only route besides the gateway
+ * @param baseline another distribution of Topoxy to compare with
  * @param out output directory for reports
  */
 record Options(
@@ -33,6 +34,7 @@ record Options(
         List<String> routes,
         int rate,
         int seconds,
+        int applications,
         List<Path> jdks,
         Map<String, String> proxies,
         Optional<Path> baseline,
@@ -47,13 +49,14 @@ record Options(
                                 streams stands for all that start with streams-
           --routes A,B,...      routes to measure, by the ends of their names (default: all), such as HAProxy,sidecar
           --rate N              requests per second of the latency workloads (default: 1000)
-          --seconds N           duration of each latency or streams run (default: 20)
+          --seconds N           duration of each latency, streams or scale run (default: 20)
+          --applications N      size of the scale workload, which also measures a tenth of it (default: 300)
           --jdks HOME,HOME,...  JDKs for the start workload (default: the current one)
           --proxy NAME=COMMAND  adds a proxy to the comparison; can be repeated. Placeholders in COMMAND:
                                 {listen}, {port}  address and port to listen on; the next 61 ports are also free
                                 {broker}          broker listener that advertises the broker's address
                                 {tcp-broker}      broker listener that advertises {listen}
-          --baseline DIR        compares the gateway only with the distribution of Topoxy in DIR
+          --baseline DIR        adds the distribution of Topoxy in DIR to the comparison
           --out DIR             directory for latest.md and latest.csv (default: proxy-app/target/bench)
         Existing results of other workloads are kept.
         """.formatted(String.join(", ", Workloads.names()));
@@ -85,6 +88,7 @@ record Options(
                         "--routes",
                         "--rate",
                         "--seconds",
+                        "--applications",
                         "--jdks",
                         "--baseline" -> values.put(name, value);
                 default -> throw new IllegalArgumentException("Unknown option: " + name);
@@ -106,6 +110,7 @@ record Options(
                 list(values.getOrDefault("--routes", "")),
                 Integer.parseInt(values.getOrDefault("--rate", "1000")),
                 Integer.parseInt(values.getOrDefault("--seconds", "20")),
+                Integer.parseInt(values.getOrDefault("--applications", "300")),
                 list(values.getOrDefault("--jdks", System.getProperty("java.home"))).stream()
                         .map(Path::of)
                         .toList(),

@@ -73,7 +73,8 @@ final class Report {
     }
 
     /**
-     * Returns the baselines for a subject: no proxy and a TCP proxy, an empty program on the same JDK, few groups or few sidecars.
+     * Returns the baselines for a subject: no proxy, a TCP proxy, another build, no monitoring, an empty program on the
+     * same JDK, few groups or few sidecars.
      */
     private List<String> bases(String workload, String subject) {
         if (subject.equals(DirectRoute.NAME)) {
@@ -82,7 +83,8 @@ final class Report {
         List<String> wanted = List.of(
                 DirectRoute.NAME,
                 HaProxy.NAME,
-                CommandProxy.BASELINE,
+                subject.replace("Topoxy", CommandProxy.BASELINE),
+                subject + TopoxyRoute.MONITORING_OFF,
                 subject.replaceFirst("Topoxy \\w+, ", "empty main, "),
                 subject.replaceFirst("Topoxy \\w+, JDK", CommandProxy.BASELINE + ", JDK"),
                 subject.replace(", 10000 groups", ", 10 groups"),

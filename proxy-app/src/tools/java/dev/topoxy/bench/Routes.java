@@ -58,19 +58,18 @@ final class Routes {
 
     /** Runs an action with newly started proxies that use TLS on both sides. */
     void withTlsOnBothSides(KafkaBroker broker, Consumer<List<BenchRoute>> action) {
-        run(routes -> tls.orElseThrow().startReencrypting(routes, broker, haproxy, options.baseline()), action);
+        run(routes -> tls.orElseThrow().startReencrypting(routes, broker, haproxy, variants()), action);
     }
 
     private void run(Consumer<List<BenchRoute>> start, Consumer<List<BenchRoute>> action) {
         List<BenchRoute> routes = new ArrayList<>();
         try {
             start.accept(routes);
-            List<BenchRoute> selected = routes.stream()
-                    .filter(route -> options.routes().stream().anyMatch(route.name()::endsWith))
-                    .toList();
+            List<BenchRoute> selected =
+                    routes.stream().filter(route -> isSelected(route.name())).toList();
             if (selected.isEmpty()) {
-                throw new IllegalArgumentException("--routes matches none of "
-                        + routes.stream().map(BenchRoute::name).toList());
+                throw new IllegalArgumentException(
+                        "--routes " + options.routes() + " matches no route. Omit it to see all.");
             }
             action.accept(selected);
         } finally {
@@ -78,18 +77,24 @@ final class Routes {
         }
     }
 
+    private boolean isSelected(String route) {
+        return options.routes().stream().anyMatch(route::endsWith);
+    }
+
+    /** Leaves out the variants that are not measured, because they would take processor time from the others. */
+    private List<TopoxyVariant> variants() {
+        return TopoxyVariant.all(options.baseline()).stream()
+                .filter(variant -> isSelected("Topoxy " + variant.name()))
+                .toList();
+    }
+
     private void startPlaintext(List<BenchRoute> routes, KafkaBroker broker) {
-        if (options.baseline().isPresent()) {
-            routes.add(TopoxyRoute.start(TopoxyRoute.DEFAULT_PROFILE, broker.address(), directory));
-            routes.add(CommandProxy.baseline(options.baseline().get(), broker.address(), directory));
-            return;
-        }
         routes.add(new DirectRoute(broker.address()));
         haproxy.ifPresent(program -> routes.add(HaProxy.start(
                 program, haproxyPort, broker.address(HAPROXY_LISTENER), Optional.empty(), false, directory)));
-        for (String profile : TopoxyRoute.PROFILES) {
-            routes.add(TopoxyRoute.start(profile, broker.address(), directory));
-        }
+        variants().stream()
+                .filter(TopoxyVariant::clientTls)
+                .forEach(variant -> routes.add(variant.inFrontOf(broker.address(), directory)));
         options.proxies()
                 .forEach((name, command) -> routes.add(CommandProxy.start(
                         name,

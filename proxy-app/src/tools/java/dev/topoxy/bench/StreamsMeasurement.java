@@ -1,10 +1,12 @@
 package dev.topoxy.bench;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,6 +20,7 @@ final class StreamsMeasurement implements AutoCloseable {
 
     private final Testbed testbed;
     private final Map<String, MeasuredApplication> applications = new LinkedHashMap<>();
+    private final Set<OptionalInt> warmRates = new HashSet<>();
 
     StreamsMeasurement(Testbed testbed) {
         this.testbed = testbed;
@@ -34,6 +37,9 @@ final class StreamsMeasurement implements AutoCloseable {
         StreamsWorkload load = workload.runsTogether(applications.size())
                 ? workload
                 : new StreamsWorkload("warm-up", workload.exactlyOnce(), OptionalInt.of(StreamsWorkload.LOW_RATE));
+        if (!warmRates.add(load.rate())) {
+            return;
+        }
         for (int run = 0; run < Math.max(WARM_UP_RUNS, testbed.options().warmUpRuns()); run++) {
             runTogether(load);
         }

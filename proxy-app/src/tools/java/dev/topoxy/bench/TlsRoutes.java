@@ -67,19 +67,10 @@ final class TlsRoutes {
         routes.add(secured(topoxy(broker.address())));
     }
 
-    /**
-     * Starts proxies with TLS to the broker, and adds each route when it is ready.
-     *
-     * @param baseline see {@link Options#baseline}
-     */
+    /** Starts proxies with TLS to the broker, and adds each route when it is ready. */
     void startReencrypting(
-            List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy, Optional<Path> baseline) {
+            List<BenchRoute> routes, KafkaBroker broker, Optional<Path> haproxy, List<TopoxyVariant> variants) {
         String address = broker.address(DIRECT_LISTENER);
-        if (baseline.isPresent()) {
-            routes.add(secured(withAllFeatures(TopoxyRoute.DEFAULT_PROFILE, address, true)));
-            routes.add(secured(baseline(baseline.get(), address)));
-            return;
-        }
         routes.add(secured(new DirectRoute(address)));
         haproxy.ifPresent(program -> routes.add(secured(HaProxy.start(
                 program,
@@ -89,35 +80,22 @@ final class TlsRoutes {
                 true,
                 directory))));
         routes.add(secured(NettyRelay.start(nettyPort, broker.address(NETTY_LISTENER), key.pem(), directory)));
-        TopoxyRoute.PROFILES.forEach(profile -> routes.add(secured(withAllFeatures(profile, address, true))));
-        routes.add(withAllFeatures(TopoxyRoute.SIDECAR, address, false));
-    }
-
-    private BenchRoute withAllFeatures(String profile, String broker, boolean clientTls) {
-        String variant = profile + (clientTls ? "" : " without client TLS");
-        String name = "topoxy-streams-" + variant.replace(' ', '-');
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path config = allFeatures(name, profile, listen, broker, clientTls);
-        List<String> args = List.of("--profile", profile, "--config", config.toString());
-        return new TopoxyRoute(variant, ProxyProcess.start(args, Map.of(), listen, directory.resolve(name + ".log")));
-    }
-
-    private BenchRoute baseline(Path distribution, String broker) {
-        int port = FreePorts.consecutive(CommandProxy.PORTS);
-        Path config = allFeatures("baseline", TopoxyRoute.DEFAULT_PROFILE, "127.0.0.1:" + port, broker, true);
-        String command = "'" + distribution.resolve("bin/topoxy") + "' --config '" + config + "'";
-        return CommandProxy.start(
-                CommandProxy.BASELINE, command, port, broker, broker, directory.resolve("baseline.log"));
+        for (TopoxyVariant variant : variants) {
+            String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+            Path config = allFeatures(variant, listen, address);
+            BenchRoute route = variant.start(config, listen, directory);
+            routes.add(variant.clientTls() ? secured(route) : route);
+        }
     }
 
     /**
      * Writes a configuration that turns on what the defaults leave off, except for exports to other servers. Discovery is
      * not meant for sidecars.
      */
-    private Path allFeatures(String name, String profile, String listen, String broker, boolean clientTls) {
+    private Path allFeatures(TopoxyVariant variant, String listen, String broker) {
         String forClients = "tls: {ssl.keystore.location: '%s', ssl.keystore.password: %s}"
                 .formatted(key.keystore(), SelfSigned.PASSWORD);
-        return write(name, """
+        return write(variant.fileName(), """
             admin:
               listen: 127.0.0.1:%d
             clusters:
@@ -125,6 +103,7 @@ final class TlsRoutes {
                 listen: %s
                 discover: %s
                 topology.changes: allow-safe
+                %s
                 %s
                 upstream:
                   tls:
@@ -134,8 +113,9 @@ final class TlsRoutes {
                         FreePorts.one(),
                         broker,
                         listen,
-                        profile.equals(TopoxyRoute.DEFAULT_PROFILE),
-                        clientTls ? forClients : "",
+                        variant.profile().equals(TopoxyRoute.DEFAULT_PROFILE),
+                        variant.monitoring() ? "" : "monitor.applications: false",
+                        variant.clientTls() ? forClients : "",
                         key.truststore(),
                         SelfSigned.PASSWORD));
     }

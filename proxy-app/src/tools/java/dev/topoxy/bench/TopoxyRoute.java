@@ -1,7 +1,6 @@
 package dev.topoxy.bench;
 
 import dev.topoxy.testkit.ProxyProcess;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,11 +14,7 @@ record TopoxyRoute(String variant, ProxyProcess proxy) implements BenchRoute {
     static final String DEFAULT_PROFILE = "gateway";
     static final String SIDECAR = "sidecar";
     static final List<String> PROFILES = List.of(DEFAULT_PROFILE, SIDECAR);
-
-    static TopoxyRoute start(String profile, String broker, Path directory) {
-        Path log = directory.resolve("topoxy-" + profile + ".log");
-        return new TopoxyRoute(profile, ProxyProcess.inFrontOf(broker, log, "--profile", profile));
-    }
+    static final String MONITORING_OFF = ", monitoring off";
 
     @Override
     public String name() {

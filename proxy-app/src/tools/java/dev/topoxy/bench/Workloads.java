@@ -32,6 +32,9 @@ final class Workloads {
     /** Measures a sidecar in a small and in a large fleet, and a viewer; see {@link FleetMeasurement}. */
     static final String FLEET = "fleet";
 
+    /** Measures gateways with many working applications; see {@link ScaleMeasurement}. */
+    static final String SCALE = "scale";
+
     /** Stands for all of {@link #STREAMS_WORKLOADS}. */
     static final String STREAMS = "streams";
 
@@ -72,7 +75,7 @@ final class Workloads {
         return Stream.of(
                         STREAMS_WORKLOADS.stream().map(StreamsWorkload::name),
                         ALL.stream().map(Workload::name),
-                        Stream.of(START, STORES, HEARTBEATS, REBALANCE, TELEMETRY, PAGE, DIAGNOSIS, FLEET))
+                        Stream.of(START, STORES, HEARTBEATS, REBALANCE, TELEMETRY, PAGE, DIAGNOSIS, FLEET, SCALE))
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -1,0 +1,159 @@
+package dev.topoxy.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.Scrape;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+
+/**
+ * Two gateways that share a description store and the members of each application. Both are scraped as by Prometheus. The
+ * first one, which is measured, also sends the events of an open page.
+ */
+final class BusyGateways implements AutoCloseable {
+
+    static final String INPUT = "bench-scale";
+    static final int PARTITIONS = 20;
+
+    private static final int GATEWAYS = 2;
+    private static final int MEMBERS_EACH = 5;
+    private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
+    private static final String CLUSTER_API = "/api/v1/clusters/main";
+
+    private record Gateway(TopoxyRoute route, String admin) {
+
+        InputStream get(String path) throws IOException {
+            return URI.create("http://" + admin + path).toURL().openStream();
+        }
+
+        void download(String path) throws IOException {
+            try (InputStream body = get(path)) {
+                body.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+
+    private final boolean monitoring;
+    private final String name;
+    private final BackgroundLoad load;
+    private final List<Gateway> gateways = new ArrayList<>();
+    private final List<WorkingMember> members = new ArrayList<>();
+    private int applications;
+
+    BusyGateways(boolean monitoring, BackgroundLoad load) {
+        this.monitoring = monitoring;
+        this.name = monitoring ? "scale-on" : "scale-off";
+        this.load = load;
+    }
+
+    void start(Testbed testbed) throws IOException {
+        for (int i = 0; i < GATEWAYS; i++) {
+            Gateway gateway = startGateway(testbed, name + "-" + i);
+            gateways.add(gateway);
+            load.repeat(SCRAPE_INTERVAL, () -> gateway.download("/metrics"));
+        }
+        load.repeat(Duration.ofSeconds(1), () -> gateways.get(0).download(CLUSTER_API + "/events"));
+    }
+
+    private Gateway startGateway(Testbed testbed, String id) throws IOException {
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        String admin = "127.0.0.1:" + FreePorts.one();
+        String yaml = """
+            clusters:
+              - bootstrap.servers: %s
+                listen: %s
+                monitor.applications: %s
+                topology.description:
+                  group.streams.topology.description.class: kafka
+                  plugin.config: {topic: %s-topologies, fleet.topic: %s-fleet}
+            """.formatted(testbed.direct(), listen, monitoring, name, name);
+        Path config = Files.writeString(testbed.directory().resolve(id + ".yaml"), yaml);
+        ProxyProcess proxy = ProxyProcess.start(
+                List.of("--config", config.toString()),
+                Map.of("TOPOXY_ADMIN_LISTEN", admin),
+                listen,
+                testbed.directory().resolve(id + ".log"));
+        return new Gateway(new TopoxyRoute(id, proxy), admin);
+    }
+
+    /** Starts applications until there are this many. */
+    void growTo(int size) {
+        for (Gateway gateway : gateways) {
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> gateway.download("/readyz"));
+        }
+        try {
+            while (applications < size) {
+                startApplication(name + "-" + applications++);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void startApplication(String group) throws IOException {
+        for (int number = 0; number < MEMBERS_EACH; number++) {
+            String bootstrap = gateways.get(members.size() % GATEWAYS).route.bootstrap();
+            WorkingMember member = new WorkingMember(bootstrap, group, number, INPUT);
+            members.add(member);
+            load.repeat(WorkingMember.STEP, member::step);
+        }
+    }
+
+    boolean hasAssignedAllTasks() {
+        return members.stream().allMatch(member -> member.tasks() == PARTITIONS / MEMBERS_EACH);
+    }
+
+    /** Returns for how many of the applications the first gateway shows the lag and all instances. */
+    int shownApplications() throws IOException {
+        int shown = 0;
+        try (InputStream body = gateways.get(0).get(CLUSTER_API + "/applications?limit=" + (applications + 1))) {
+            for (JsonNode each : new ObjectMapper().readTree(body).path("applications")) {
+                if (each.path("lag").isNumber() && each.at("/instances/seen").asInt() == MEMBERS_EACH) {
+                    shown++;
+                }
+            }
+        }
+        return shown;
+    }
+
+    double lastTickMillis() throws IOException {
+        try {
+            return 1_000 * Scrape.of(gateways.get(0).admin).sum("topoxy_diagnosis_duration_seconds");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while reading metrics", e);
+        }
+    }
+
+    BenchRoute measured() {
+        return gateways.get(0).route;
+    }
+
+    /** Returns the name for reports. */
+    String subject() {
+        return applications + " applications" + (monitoring ? "" : TopoxyRoute.MONITORING_OFF);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (WorkingMember member : members) {
+            member.close();
+        }
+        gateways.forEach(gateway -> gateway.route.close());
+    }
+}

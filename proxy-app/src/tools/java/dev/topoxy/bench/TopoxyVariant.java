@@ -1,0 +1,74 @@
+package dev.topoxy.bench;
+
+import dev.topoxy.testkit.Cleanup;
+import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.testkit.ProxyProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A way to run Topoxy. It runs as from the unpacked archive, without the classes that {@code bin/share-classes} shares.
+ *
+ * @param clientTls whether clients use TLS in the workloads that have it
+ */
+record TopoxyVariant(String name, Path distribution, String profile, boolean monitoring, boolean clientTls) {
+
+    static List<TopoxyVariant> all(Optional<Path> baseline) {
+        Path built = Path.of(System.getProperty("topoxy.distribution"));
+        List<TopoxyVariant> all = new ArrayList<>();
+        for (String profile : TopoxyRoute.PROFILES) {
+            all.add(new TopoxyVariant(profile, built, profile, true, true));
+            baseline.ifPresent(other -> all.add(new TopoxyVariant("baseline " + profile, other, profile, true, true)));
+        }
+        String sidecar = TopoxyRoute.SIDECAR;
+        all.add(new TopoxyVariant(sidecar + TopoxyRoute.MONITORING_OFF, built, sidecar, false, true));
+        all.add(new TopoxyVariant(sidecar + " without client TLS", built, sidecar, true, false));
+        return all;
+    }
+
+    String fileName() {
+        return "topoxy-" + name.replaceAll("\\W+", "-");
+    }
+
+    /** Starts it with default settings, without TLS. */
+    TopoxyRoute inFrontOf(String broker, Path directory) {
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        List<String> args =
+                new ArrayList<>(List.of("--profile", profile, "--bootstrap-servers", broker, "--listen", listen));
+        if (!monitoring) {
+            args.add("--monitor-applications=false");
+        }
+        return launch(args, listen, directory);
+    }
+
+    TopoxyRoute start(Path config, String listen, Path directory) {
+        return launch(List.of("--profile", profile, "--config", config.toString()), listen, directory);
+    }
+
+    private TopoxyRoute launch(List<String> args, String listen, Path directory) {
+        Path home = directory.resolve(fileName());
+        install(home);
+        Path log = directory.resolve(fileName() + ".log");
+        return new TopoxyRoute(name, ProxyProcess.start(Optional.of(home), args, Map.of(), listen, log));
+    }
+
+    private void install(Path home) {
+        Cleanup.delete(home);
+        try (Stream<Path> files = Files.walk(distribution)) {
+            for (Path file : files.map(distribution::relativize).toList()) {
+                if (!file.startsWith("lib/shared")) {
+                    Files.copy(distribution.resolve(file), home.resolve(file));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
