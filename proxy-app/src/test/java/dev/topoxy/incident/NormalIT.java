@@ -84,7 +84,7 @@ class NormalIT {
 
             JsonNode ignored = awaitDetails(details ->
                     details.has("ignoredProblems") && details.path("problems").isEmpty());
-            assertThat(ignored.path("status").asText()).isEqualTo("unknown");
+            assertThat(ignored.path("status").asText()).isEqualTo("healthy");
 
             assertThat(ignored.path("risks")).isEmpty();
             assertThat(ignored.at("/ignoredRisks/0/kind").asText()).isEqualTo("unread_records_expire");

@@ -3,6 +3,7 @@ package dev.topoxy.app.config;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.risk.Risk;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.SiblingGroups;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -50,7 +51,9 @@ public final class NormalLines {
         Duration waited =
                 Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
         Optional<String> setting = MAY_BE_INTENDED.contains(kind) ? Optional.of(ignore(kind)) : Optional.empty();
-        if (kind == Problem.Kind.STOPPED) {
+        // A group with a generated id does not return, so no limit would be long enough.
+        if (kind == Problem.Kind.STOPPED
+                && SiblingGroups.pattern(application.name()).isEmpty()) {
             setting = limit(kind, NormalSection.MAX_STOPPED, lasted, retention);
         } else if (problem.isDelay()) {
             setting = limit(kind, NormalSection.MAX_DELAY, waited, retention);
@@ -82,12 +85,16 @@ public final class NormalLines {
     }
 
     private static Optional<String> entry(String cluster, String application, String setting) {
+        String pattern = SiblingGroups.pattern(application).orElse(application);
         // Patterns have no escape for a star, and values lose the white space around them.
-        if (application.isEmpty() || application.contains("*") || !application.equals(application.strip())) {
+        if (application.isEmpty()
+                || pattern.equals("*")
+                || application.contains("*")
+                || !application.equals(application.strip())) {
             return Optional.empty();
         }
         return Optional.of(NormalSection.NAME + ":\n"
-                + "  - " + NormalSection.APPLICATIONS.name() + ": [" + quoted(application) + "]\n"
+                + "  - " + NormalSection.APPLICATIONS.name() + ": [" + quoted(pattern) + "]\n"
                 + "    " + NormalSection.CLUSTERS.name() + ": [" + quoted(cluster) + "]\n"
                 + "    " + setting + "\n");
     }

@@ -149,4 +149,13 @@ class NormalSectionTest {
     void a_name_that_would_match_other_applications_gets_no_lines(String name) {
         assertThat(lines(name, Kind.STOPPED, Duration.ZERO)).isEmpty();
     }
+
+    @Test
+    void the_lines_for_a_generated_group_cover_its_successors() {
+        String uuid = "0f8fad5b-d9cb-469f-a165-70867728950e";
+
+        assertThat(lines("cache-" + uuid, Kind.STOPPED, Duration.ZERO).orElseThrow())
+                .contains("[\"cache-*\"]", "ignore: [stopped]");
+        assertThat(lines(uuid, Kind.STOPPED, Duration.ZERO)).isEmpty();
+    }
 }

@@ -35,7 +35,7 @@ public interface Feature {
      */
     default void connectFailed(Broker broker, String reason) {}
 
-    /** Receives the time for which an event loop could not do its work. Called on that event loop, afterwards. */
+    /** Receives the time for which an event loop could not do its work. Called on any thread, meanwhile and afterwards. */
     default void relayStalled(Duration length) {}
 
     /** Returns a feature that can only fail a connection with its filters. Its other exceptions are logged and counted. */

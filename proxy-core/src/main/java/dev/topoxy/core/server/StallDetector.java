@@ -22,7 +22,7 @@ public final class StallDetector {
     private final Consumer<Duration> stallListener;
     private volatile LongConsumer delayListener = nanos -> {};
 
-    /** Tells a listener the length of each stall, when it has ended. */
+    /** Tells a listener the length of each stall: at each counted second while it lasts, and when it has ended. */
     StallDetector(Iterable<EventExecutor> loops, Consumer<Duration> stallListener) {
         this.stallListener = stallListener;
         for (EventExecutor loop : loops) {
@@ -43,6 +43,10 @@ public final class StallDetector {
      */
     public void countSecond() {
         timers.forEach(timer -> timer.missedCounts.incrementAndGet());
+        Duration stuck = stuckFor();
+        if (!stuck.isZero()) {
+            stallListener.accept(stuck);
+        }
     }
 
     /** Returns for how many {@linkplain #countSecond counted seconds} the slowest event loop has not run its timer. */

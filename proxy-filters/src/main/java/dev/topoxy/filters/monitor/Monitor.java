@@ -274,6 +274,7 @@ public final class Monitor implements Feature, AutoCloseable {
 
     @Override
     public void relayStalled(Duration length) {
+        groups.pauses().stalled(length);
         features.relayStalled(length);
     }
 

@@ -11,6 +11,7 @@ import dev.topoxy.filters.monitor.model.application.Ledger;
 import dev.topoxy.filters.monitor.model.application.MemberLog;
 import dev.topoxy.filters.monitor.model.application.RestoreAssessment;
 import dev.topoxy.filters.monitor.model.application.Restores;
+import dev.topoxy.filters.monitor.model.application.SiblingGroups;
 import dev.topoxy.filters.monitor.model.application.TrafficSource;
 import dev.topoxy.filters.monitor.model.application.WaitSource;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
@@ -43,6 +44,7 @@ final class Snapshots {
     private final ClusterOffsets offsets;
     private final MemberLog memberLog;
     private final LagHistories lags;
+    private final SiblingGroups siblings;
     private final ActivityLog activity;
     private final HeapShare share;
     private final ModelClock clock;
@@ -66,6 +68,7 @@ final class Snapshots {
         this.share = share;
         this.clock = clock;
         memberLog = new MemberLog(fleet, share, clock);
+        siblings = new SiblingGroups(share.part(HeapPart.RESTARTS), clock::nanoTime);
         lags = new LagHistories(share.part(HeapPart.LAG_HISTORY), clock);
         activity = new ActivityLog(telemetryShare.part(HeapPart.ACTIVITY), clock::nanoTime);
     }
@@ -200,6 +203,7 @@ final class Snapshots {
         traffic.learnMembers(name);
         Application application = take(name, offsets::update, known -> activity.update(known, waits.waits(name)));
         lags.record(application);
+        siblings.record(application);
         return application;
     }
 
@@ -225,6 +229,7 @@ final class Snapshots {
                 .errors(traffic.errors(name))
                 .obstacles(waits.obstacles(name))
                 .discovered(discovered)
+                .siblingSeenAt(siblings.lastSeen(name))
                 .norm(from.norms().of(name));
         builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), () -> offsets.facts(name)));
         Application known = builder.build();

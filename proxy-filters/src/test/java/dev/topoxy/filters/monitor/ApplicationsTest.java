@@ -136,6 +136,7 @@ class ApplicationsTest {
     void an_application_is_not_blamed_for_members_that_did_not_fit_into_the_heap() {
         Applications withRoom = applications(groups);
         join("a");
+        Heartbeats.leave(groups, SHOP, "a");
         diagnoseFor(120, model::diagnose);
         assertThat(withRoom.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
 
@@ -154,6 +155,7 @@ class ApplicationsTest {
         List<ProblemEvent> events = new ArrayList<>();
         model.subscribe(events::add);
         join("a");
+        Heartbeats.leave(groups, SHOP, "a");
         try (LogLines log = new LogLines(ProblemLog.class, Level.INFO)) {
             diagnoseFor(90, model::diagnose);
             join("b");
@@ -198,6 +200,7 @@ class ApplicationsTest {
         });
         assertThat(events).isEmpty();
 
+        Heartbeats.leave(groups, SHOP, "a");
         diagnoseFor(75, model::tick);
         assertThat(applications.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
     }

@@ -25,6 +25,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.junit.jupiter.api.Test;
 
 class ClusterModelTest {
@@ -52,6 +56,12 @@ class ClusterModelTest {
                         .setMemberId("member"));
     }
 
+    private static void leave(ClusterModel model, String group) {
+        new ScriptedConnection(StubBroker.kafka43(), model)
+                .relay(new LeaveGroupRequestData().setGroupId(group).setMemberId("member"), 2)
+                .accept(new LeaveGroupResponseData());
+    }
+
     private Applications applications() {
         return model.applications().orElseThrow();
     }
@@ -60,6 +70,7 @@ class ClusterModelTest {
     @Test
     void no_answer_about_a_hidden_application_reveals_whether_it_exists() throws Exception {
         join("shop");
+        leave(model, "shop");
         time.advance(Duration.ofMinutes(5));
         assertThat(applications().problems("shop")).isNotEmpty();
         Applications view = applications().restrictedTo("other"::equals);
@@ -92,6 +103,7 @@ class ClusterModelTest {
         assertThat(restarts.tryAcquire(restarts.capacity())).isTrue();
 
         join("shop");
+        leave(model, "shop");
 
         assertThat(share.shortage())
                 .contains("The heap share for groups is full. Restarts may be missing. Raise -Xmx.");
@@ -116,6 +128,7 @@ class ClusterModelTest {
                 .descriptions(store);
         try (ClusterModel first = sidecar.start()) {
             join(first, "shop");
+            leave(first, "shop");
             time.advance(Duration.ofMinutes(5));
             assertThat(first.applications().orElseThrow().problems("shop")).isNotEmpty();
         }
@@ -150,5 +163,22 @@ class ClusterModelTest {
                 TestModel.on(time.newRunner()).descriptions(store).start();
 
         assertThatCode(failing::close).doesNotThrowAnyException();
+    }
+
+    @Test
+    void a_stuck_event_loop_is_not_blamed_on_the_broker() {
+        join("shop");
+        var connection = new ScriptedConnection(StubBroker.kafka43(), model);
+        var unanswered = connection.relay(
+                new OffsetCommitRequestData().setGroupId("shop").setMemberId("member"), 8);
+
+        for (int second = 1; second <= 120; second++) {
+            time.advance(Duration.ofSeconds(1));
+            model.relayStalled(Duration.ofSeconds(second));
+            assertThat(applications().problems("shop")).isEmpty();
+        }
+        unanswered.accept(new OffsetCommitResponseData());
+        time.advance(Duration.ofSeconds(30));
+        assertThat(applications().problems("shop")).isEmpty();
     }
 }

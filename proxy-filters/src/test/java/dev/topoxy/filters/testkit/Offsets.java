@@ -45,6 +45,7 @@ public final class Offsets {
                 Optional.empty(),
                 Optional.empty(),
                 false,
+                true,
                 false,
                 Optional.empty());
     }
@@ -98,6 +99,7 @@ public final class Offsets {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 false,
                 false,
                 Optional.of(why));

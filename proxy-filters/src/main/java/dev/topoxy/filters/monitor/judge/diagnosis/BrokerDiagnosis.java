@@ -117,7 +117,7 @@ final class BrokerDiagnosis {
 
     private Optional<Problem> stalls() {
         Stalls stalls = application.obstacles().stalls();
-        if (!Patience.HELD_UP.isOverAfter(stalls.repeated())) {
+        if (!Patience.TRANSIENT.isOverAfter(stalls.repeated())) {
             return Optional.empty();
         }
         return Optional.of(Problem.of(
@@ -152,7 +152,7 @@ final class BrokerDiagnosis {
     }
 
     private boolean isSlow(BrokerTime broker) {
-        return Patience.HELD_UP.isOverAfter(longestWaitFor(broker))
+        return Patience.TRANSIENT.isOverAfter(longestWaitFor(broker))
                 && (Patience.RESPONSE.isOverAfter(broker.usual())
                         || (suffers && Patience.RESPONSE.isOverAfter(broker.oldestOpen())));
     }

@@ -38,7 +38,7 @@ record BrokerWait(String broker, boolean isOver) {
         return spans.filter(span -> span.activity() == Activity.WAITING_FOR_BROKER)
                 .max(Comparator.comparing(Span::to))
                 .filter(span -> Patience.HEARTBEAT.hasPassed(silentSince, span.to())
-                        && !Patience.RESTART.isOverAfter(application.observed().since(span.to())))
+                        && !Patience.OUTAGE.isOverAfter(application.observed().since(span.to())))
                 .map(span -> new BrokerWait(
                         span.broker().isPresent() ? "broker " + span.broker().getAsInt() : "a broker",
                         span.to().isBefore(application.time().minus(Patience.TRANSIENT.duration()))));

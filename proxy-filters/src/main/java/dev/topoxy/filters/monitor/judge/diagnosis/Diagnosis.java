@@ -46,6 +46,18 @@ public final class Diagnosis {
             StopDiagnosis::of,
             MembershipDiagnosis::of);
 
+    /**
+     * Rules for an application that is only known from the brokers. The others would guess: a restore looks like a blocked
+     * thread, and a purged repartition topic like lost records.
+     */
+    private static final List<Rule> DISCOVERY_RULES = List.of(
+            application -> LagDiagnosis.of(application).stream()
+                    .filter(problem -> problem.kind() == Problem.Kind.FALLING_BEHIND)
+                    .toList(),
+            StopDiagnosis::of,
+            // Its new instances may use this proxy.
+            DeploymentDiagnosis::of);
+
     private Diagnosis() {}
 
     /**
@@ -55,7 +67,9 @@ public final class Diagnosis {
      */
     public static List<Problem> of(Application application, boolean membersKnown) {
         if (application.discovered().isPresent()) {
-            return DiscoveryDiagnosis.of(application, application.discovered().get());
+            return DISCOVERY_RULES.stream()
+                    .flatMap(rule -> rule.find(application).stream())
+                    .toList();
         }
         if (!application.observed().isComplete()) {
             // All other rules conclude something from what has not happened.
@@ -80,12 +94,14 @@ public final class Diagnosis {
     public static boolean isWorking(Application application) {
         return application.observed().isComplete()
                 && !followsPause(application)
-                && (StopDiagnosis.isInRegularPause(application) || (runs(application) && isKeepingUp(application)));
+                && (ApplicationState.of(application) == ApplicationState.BETWEEN_RUNS
+                        || (runs(application) && isKeepingUp(application)));
     }
 
     private static boolean runs(Application application) {
         return application.hasLiveMembers()
-                || (application.membership().equals(Membership.NONE) && !isStopped(application));
+                || (application.membership().equals(Membership.NONE)
+                        && ApplicationState.of(application) == ApplicationState.RUNNING);
     }
 
     /** Returns whether a proxy was paused so recently that no new problem is reported. */
@@ -101,16 +117,8 @@ public final class Diagnosis {
                 : offsets.isKeepingUp(application.time());
     }
 
-    /** Returns whether a wait for a broker may be the only reason why an application has no live member. */
-    public static boolean mayBeCutOff(Application application) {
-        return StopDiagnosis.brokerWait(application).isPresent();
-    }
-
     /** Returns whether there is evidence that no instance has run for about a minute. */
     public static boolean isStopped(Application application) {
-        return application
-                .discovered()
-                .map(DiscoveryDiagnosis::isStopped)
-                .orElseGet(() -> StopDiagnosis.isStopped(application));
+        return new ApplicationAssessment(application).isStopped();
     }
 }

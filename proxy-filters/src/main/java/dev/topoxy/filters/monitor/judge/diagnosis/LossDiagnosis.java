@@ -70,9 +70,17 @@ final class LossDiagnosis {
                 .values()
                 .stream()
                 .map(breaks -> new LossDiagnosis(application, breaks))
-                .filter(diagnosis -> !diagnosis.isOver())
+                .filter(diagnosis -> !diagnosis.isOver() && diagnosis.hasReader())
                 .map(LossDiagnosis::problem)
                 .toList();
+    }
+
+    /** A plain consumer that has left may be done with a topic that is deleted afterwards. */
+    private boolean hasReader() {
+        ApplicationAssessment evidence = new ApplicationAssessment(application);
+        boolean mayBeDone = !application.hasLiveReaders() && !application.hasTracesOfStreams() && !evidence.wasKilled();
+        return evidence.state().needsRecords()
+                && !(mayBeDone && latest.cause() == Cause.RECREATED && latest.effect() == Effect.SKIPPED);
     }
 
     /** A store does not get its records back by catching up. */

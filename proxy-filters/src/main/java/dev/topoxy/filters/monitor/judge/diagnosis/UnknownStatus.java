@@ -36,10 +36,15 @@ public final class UnknownStatus {
         if (application.hasLiveReaders()) {
             return Optional.empty();
         }
+        if (ApplicationState.of(application) == ApplicationState.OFFSETS_ONLY) {
+            return Optional.of(
+                    "Topoxy has seen commits, but no consumer. A tool such as MirrorMaker may set the offsets.");
+        }
         String silence =
                 application.membership().members().isEmpty() ? "No member is known to run." : "All members are silent.";
         return Optional.of(silence
-                + StopDiagnosis.brokerWait(application)
+                + new ApplicationAssessment(application)
+                        .brokerWait()
                         .map(wait -> " " + wait.advice())
                         .orElse(""));
     }

@@ -1,7 +1,7 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.filters.group.Rebalance;
-import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
+import dev.topoxy.filters.monitor.judge.diagnosis.ApplicationState;
 import dev.topoxy.filters.monitor.judge.diagnosis.LongerRetention;
 import dev.topoxy.filters.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.filters.monitor.judge.risk.Risk.Kind;
@@ -126,7 +126,7 @@ final class ExpiryRules {
     static boolean isEmptyWithOffsets(Application application) {
         return application.membership().members().isEmpty()
                 && !application.offsets().isShareGroup()
-                && !Diagnosis.mayBeCutOff(application)
+                && ApplicationState.of(application) != ApplicationState.CUT_OFF
                 && (application.discovered().isPresent()
                         || (application.observed().isComplete()
                                 && !application.offsets().runsElsewhere()))

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
+import dev.topoxy.filters.monitor.judge.diagnosis.ApplicationState;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Patience;
@@ -15,6 +16,9 @@ final class LossesAhead {
     /** Returns a problem for the first deadline of each kind of risk that the operator has not accepted. */
     static List<Problem> of(Inspection inspection, List<Problem> others) {
         Application application = inspection.application();
+        if (!ApplicationState.of(application).needsRecords()) {
+            return List.of();
+        }
         ExpiryRules.unreadRecords(inspection);
         if (inspection.isStreams()) {
             ExpiryRules.offsets(inspection);

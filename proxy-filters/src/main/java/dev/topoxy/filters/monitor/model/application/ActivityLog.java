@@ -4,9 +4,11 @@ import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
+import dev.topoxy.filters.monitor.observe.activity.GroupActivity.Connected;
 import dev.topoxy.filters.monitor.observe.activity.GroupWaits;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
+import dev.topoxy.filters.monitor.observe.activity.ThreadWaits;
 import dev.topoxy.filters.monitor.observe.activity.ThreadWaits.Verdict;
 import dev.topoxy.filters.monitor.observe.broker.Outage;
 import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
@@ -84,12 +86,30 @@ public final class ActivityLog {
                 .limit(MAX_ENDED_THREADS)
                 .forEach(threads::add);
         threads.sort(BY_NAME);
-        GroupActivity activity =
-                new GroupActivity(threads, isMeasured ? waits.brokers() : List.of(), lastOutage(application));
-        if ((threads.isEmpty() && activity.lastOutage().isEmpty()) || !log.tryPut(name, activity)) {
+        GroupActivity activity = new GroupActivity(
+                threads,
+                isMeasured ? waits.brokers() : List.of(),
+                lastOutage(application),
+                connected(application, threads, waits));
+        if (activity.equals(GroupActivity.NONE) || !log.tryPut(name, activity)) {
             log.remove(name);
         }
         return activity;
+    }
+
+    private Optional<Connected> connected(Application application, List<ThreadActivity> threads, GroupWaits waits) {
+        Instant now = application.observed().to();
+        // A live member counts as connected even if none of its connections is known.
+        if (waits.threads().stream().anyMatch(ThreadWaits::connected)
+                && threads.stream()
+                        .anyMatch(
+                                thread -> thread.connected() && thread.member().isPresent())) {
+            return Optional.of(new Connected(now, false));
+        }
+        return of(application.name())
+                .connected()
+                .map(last -> new Connected(
+                        last.until(), last.sawClose() || !Patience.HEARTBEAT.hasPassed(last.until(), now)));
     }
 
     private Optional<Span> lastOutage(Application application) {

@@ -53,6 +53,7 @@ import java.util.stream.Stream;
  * @param errors what brokers have told its clients
  * @param obstacles what keeps it from its brokers
  * @param discovered present if it connects through no proxy, so that its members and offsets come from the brokers
+ * @param siblingSeenAt when a group last ran whose id only differs from this one in a generated part
  * @param norm what its operator has declared normal
  */
 public record Application(
@@ -74,6 +75,7 @@ public record Application(
         GroupErrors errors,
         Obstacles obstacles,
         Optional<DiscoveredGroup> discovered,
+        Optional<Instant> siblingSeenAt,
         Norm norm) {
 
     /** Time between two snapshots that are diagnosed. */
@@ -277,6 +279,7 @@ public record Application(
         private GroupErrors errors = GroupErrors.NONE;
         private Obstacles obstacles = Obstacles.NONE;
         private Optional<DiscoveredGroup> discovered = Optional.empty();
+        private Optional<Instant> siblingSeenAt = Optional.empty();
         private Norm norm = Norm.NONE;
 
         private Builder(String name, Instant time) {
@@ -360,6 +363,11 @@ public record Application(
             return this;
         }
 
+        public Builder siblingSeenAt(Optional<Instant> siblingSeenAt) {
+            this.siblingSeenAt = siblingSeenAt;
+            return this;
+        }
+
         public Builder norm(Norm norm) {
             this.norm = norm;
             return this;
@@ -384,6 +392,7 @@ public record Application(
                     errors,
                     obstacles,
                     discovered,
+                    siblingSeenAt,
                     norm);
         }
     }

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param lastStall the latest period that is over in which records waited for longer than that
  * @param lastReset last time at which a tool set its offsets
  * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
+ * @param isEmptyAtBrokers whether the brokers have said that it has no members, since it last read
  * @param incomplete whether partitions are missing for lack of memory or rights
  * @param whyUnknown why the lag stays unknown, and how to change that; empty while it is known, or about to be
  */
@@ -44,6 +45,7 @@ public record GroupOffsets(
         Optional<Stalled> lastStall,
         Optional<Instant> lastReset,
         boolean runsElsewhere,
+        boolean isEmptyAtBrokers,
         boolean incomplete,
         Optional<String> whyUnknown) {
 
@@ -63,6 +65,7 @@ public record GroupOffsets(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            false,
             false,
             false,
             Optional.empty());
@@ -100,6 +103,7 @@ public record GroupOffsets(
                 lastStall,
                 lastReset,
                 runsElsewhere,
+                isEmptyAtBrokers,
                 incomplete,
                 whyUnknown);
     }

@@ -270,6 +270,7 @@ final class GroupProgress {
                 now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
                 now.toOptional(resetAt),
                 runsElsewhere,
+                isEmptyAtBrokers(all, group),
                 isCut || facts.incomplete(),
                 whyIncomplete.or(() -> judged.isEmpty()
                         ? group.whyUnknown()
@@ -303,5 +304,15 @@ final class GroupProgress {
                 - rhythm.interval().plus(rhythm.usualWait()).toMillis();
         return !group.hasLiveMembers()
                 && Stream.concat(commits, members.stream()).anyMatch(time -> time > since);
+    }
+
+    private static boolean isEmptyAtBrokers(List<PartitionFigures> all, GroupSituation group) {
+        return group.facts()
+                .members()
+                .filter(answer -> !answer.any())
+                .map(answer -> group.now().toMillis(answer.at()))
+                .filter(askedAt ->
+                        all.stream().allMatch(each -> each.partition().readAt() <= askedAt))
+                .isPresent();
     }
 }

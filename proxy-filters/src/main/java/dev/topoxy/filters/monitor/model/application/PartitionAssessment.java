@@ -12,6 +12,7 @@ import dev.topoxy.filters.monitor.observe.offset.Uptime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /**
  * Decides the state of one partition. No other code does. {@link PartitionFacts} are what proxies have seen,
@@ -171,7 +172,11 @@ final class PartitionAssessment {
                         backlog.isEmpty() && figures.isKnown()
                                 ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
                                 : Optional.empty())
-                .consumedPerSecond(figures.consumedPerSecond())
+                // Without a member or a fetch, it may be a tool that moves the offset.
+                .consumedPerSecond(
+                        group.hasHadMembers() || facts.fetch().isPresent()
+                                ? figures.consumedPerSecond()
+                                : OptionalDouble.empty())
                 .arrivingPerSecond(figures.arrivingPerSecond())
                 .eventDelay(figures.eventDelay())
                 .trend(memberCommits() || figures.advancesByFetches() ? figures.trend() : Optional.empty())

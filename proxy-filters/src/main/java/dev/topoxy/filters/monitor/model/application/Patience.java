@@ -45,8 +45,10 @@ public enum Patience {
             "A fatal error is a problem if no success follows, and so is a join if no assignment follows."),
     TRANSIENT(
             Duration.ofSeconds(15),
-            "What often passes by itself is reported: a missing topic or replica, a quota, a transaction timeout, mixed topologies, a restore, or half of an application reset."),
-    OUTAGE(Duration.ofMinutes(1), "Any other error that clients keep retrying is a problem."),
+            "What often passes by itself is reported: a missing topic or replica, a quota, a slow broker or proxy, a transaction timeout, mixed topologies, a restore, or half of an application reset."),
+    OUTAGE(
+            Duration.ofMinutes(1),
+            "Any other error that clients keep retrying is a problem. After an outage, silent members get this long to reconnect."),
     STEADY_RUN(InstanceHeartbeats.STEADY, "An error is over once an instance that joined after it has run this long."),
     TAKEOVER(Duration.ofSeconds(90), "An error is over once an older instance has outlived it by this long."),
 
@@ -54,9 +56,6 @@ public enum Patience {
     RESPONSE(
             Duration.ofSeconds(1),
             "A broker is slow if its responses take this long, beyond the wait that a fetch asks for."),
-    HELD_UP(
-            Duration.ofSeconds(15),
-            "A slow broker, or Topoxy's repeated stalls, are a problem if they cost a thread this much of a minute."),
 
     // Repetitions.
     SIMULTANEOUS(

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.monitor.observe.activity;
 
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity.Span;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,10 +11,23 @@ import java.util.Optional;
  * @param threads sorted by instance and thread
  * @param brokers sorted by node id
  * @param lastOutage the last time in which a broker that it needs was unreachable, whatever its threads did meanwhile
+ * @param connected empty if no member was seen with a connection
  */
-public record GroupActivity(List<ThreadActivity> threads, List<BrokerTime> brokers, Optional<Span> lastOutage) {
+public record GroupActivity(
+        List<ThreadActivity> threads,
+        List<BrokerTime> brokers,
+        Optional<Span> lastOutage,
+        Optional<Connected> connected) {
 
-    public static final GroupActivity NONE = new GroupActivity(List.of(), List.of(), Optional.empty());
+    public static final GroupActivity NONE =
+            new GroupActivity(List.of(), List.of(), Optional.empty(), Optional.empty());
+
+    /**
+     * The last time at which a present or former member had a connection.
+     *
+     * @param sawClose false while it is open, and if its proxy has vanished
+     */
+    public record Connected(Instant until, boolean sawClose) {}
 
     public GroupActivity {
         threads = List.copyOf(threads);

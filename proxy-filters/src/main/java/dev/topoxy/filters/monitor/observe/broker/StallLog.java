@@ -20,7 +20,7 @@ final class StallLog {
         this.nanoTime = nanoTime;
     }
 
-    /** Adds a stall that has just ended. */
+    /** Adds a stall that has lasted until now. */
     synchronized void add(Duration length) {
         long now = nanoTime.getAsLong();
         long from = now - length.toNanos();

@@ -32,6 +32,13 @@ public final class PauseDetector {
         lastAwake = now;
     }
 
+    /** Notes that an event loop has stood still until now. Its clients and their brokers then look silent, as in a pause. */
+    public void stalled(Duration length) {
+        if (length.compareTo(MAX_GAP) >= 0) {
+            resumedAt = clock.instant();
+        }
+    }
+
     /** Returns the end of the last pause, even if no tick has followed it yet, or the epoch if there was none. */
     public Instant resumedAt() {
         Instant before = lastAwake;

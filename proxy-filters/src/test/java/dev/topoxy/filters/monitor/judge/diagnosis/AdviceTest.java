@@ -83,7 +83,7 @@ class AdviceTest {
                         Optional.empty()))
                 .reported(Optional.of(new ApplicationMetrics(
                         reports, List.of(), List.of(), List.of(), List.of(), List.of(), List.of())))
-                .activity(new GroupActivity(threads, List.of(), Optional.empty()));
+                .activity(new GroupActivity(threads, List.of(), Optional.empty(), Optional.empty()));
     }
 
     private static PartitionOffsets.Builder partition(int number, PartitionState state) {

@@ -131,6 +131,7 @@ class BrokerDiagnosisTest {
                 List.of(
                         new BrokerTime(1, "kafka-1:9092", 100, Duration.ofMillis(4), Duration.ZERO),
                         new BrokerTime(2, "kafka-2:9092", 30, Duration.ofMillis(usual), Duration.ofMillis(oldestOpen))),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -54,6 +54,7 @@ public final class SimulatedGroup {
     public Instant now = ReportedMetrics.NOW;
     Protocol protocol = Protocol.STREAMS;
     GroupKind kind = GroupKind.STREAMS;
+    Ledger ledger = Ledger.EMPTY;
     Optional<Instant> nextProbe = Optional.empty();
     Supplier<GroupOffsets> offsets = () -> Offsets.group(Offsets.partition("payments", 0, 5_000, 5_000, now, now));
 
@@ -70,6 +71,7 @@ public final class SimulatedGroup {
     private final List<Origin> running = new ArrayList<>();
     private final List<Abort> aborts = new ArrayList<>();
     private final List<ThreadActivity> connected = new ArrayList<>();
+    private Optional<GroupActivity.Connected> closed = Optional.empty();
     private int members;
     private Instant stuckSince = now;
     private Optional<GroupOffsets.Stalled> lastStall = Optional.empty();
@@ -105,6 +107,7 @@ public final class SimulatedGroup {
                 lastStall,
                 known.lastReset(),
                 known.runsElsewhere(),
+                known.isEmptyAtBrokers(),
                 known.incomplete(),
                 known.whyUnknown());
     }
@@ -172,6 +175,7 @@ public final class SimulatedGroup {
 
     void disconnectAll() {
         connected.clear();
+        closed = Optional.of(new GroupActivity.Connected(now, true));
     }
 
     void abortTransaction() {
@@ -205,10 +209,14 @@ public final class SimulatedGroup {
                 Optional.empty(),
                 TopologyState.NONE,
                 offsets.get(),
-                Ledger.EMPTY,
+                ledger,
                 memberLog.of(name),
                 TopicUse.NONE,
-                new GroupActivity(connected, List.of(), Optional.empty()),
+                new GroupActivity(
+                        connected,
+                        List.of(),
+                        Optional.empty(),
+                        connected.isEmpty() ? closed : Optional.of(new GroupActivity.Connected(now, false))),
                 Restores.NONE,
                 new GroupErrors(
                         List.of(),
@@ -219,6 +227,7 @@ public final class SimulatedGroup {
                         Optional.empty(),
                         List.of()),
                 Obstacles.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Norm.NONE);
     }

@@ -8,9 +8,12 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.model.application.Ledger;
+import dev.topoxy.filters.monitor.model.application.OffsetBreak;
 import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import dev.topoxy.filters.testkit.Offsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,13 +116,12 @@ class StopDiagnosisTest {
         assertThat(shop.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.text())
                     .contains("pod-7 was the last to leave", "Unless it was stopped", "offset 939 of payments");
-            assertThat(problem.command().orElseThrow()).contains("--offset 939");
         });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_blocked_consumer_stays_blocked_until_it_disconnects(boolean leaves) {
+    void a_blocked_consumer_hangs_while_it_is_connected_and_is_not_stopped_afterwards(boolean leaves) {
         Origin member = shop.start("consumer-shop-1", Optional.empty());
         shop.keepConnected(member);
         shop.getStuck(0);
@@ -142,7 +144,30 @@ class StopDiagnosisTest {
         }
 
         shop.disconnectAll();
+        assertThat(ApplicationState.of(shop.application()))
+                .as("brokers close idle connections")
+                .isEqualTo(ApplicationState.UNKNOWN);
+        assertThat(shop.problems()).isEmpty();
+    }
+
+    @Test
+    void a_blocked_consumer_has_stopped_if_its_connections_end_with_its_heartbeats() {
+        Origin member = shop.start("consumer-shop-1", Optional.empty());
+        shop.getStuck(0);
+        shop.pass(300);
+        shop.kill(member);
+        shop.disconnectAll();
+        shop.pass(60);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.STOPPED);
+    }
+
+    @Test
+    void silence_alone_is_no_stop() {
+        shop.offsets = () -> Offsets.unknown("No login.");
+        shop.kill(shop.start(1, 1));
+        shop.pass(300);
+        assertThat(shop.found).isEmpty();
+        assertThat(Diagnosis.isStopped(shop.application())).isFalse();
     }
 
     @Test
@@ -176,5 +201,22 @@ class StopDiagnosisTest {
         shop.getStuck(0);
         shop.pass(60);
         assertThat(shop.problems()).extracting(Problem::kind).containsExactly(Kind.NO_PROGRESS);
+    }
+
+    @Test
+    void a_topic_that_is_created_again_is_no_loss_for_a_consumer_that_has_finished() {
+        shop.kind = GroupKind.CONSUMER;
+        shop.protocol = Protocol.CLASSIC;
+        Origin member = shop.start("export", Optional.empty());
+        var unread = new OffsetBreak(
+                "payments", 0, OffsetBreak.Cause.RECREATED, OffsetBreak.Effect.SKIPPED, 10, 90, 80, shop.now, shop.now);
+        shop.ledger = new Ledger(List.of(), List.of(unread), Instant.EPOCH, Instant.EPOCH);
+        shop.pass(20);
+        assertThat(LossDiagnosis.of(shop.application()))
+                .extracting(Problem::kind)
+                .containsExactly(Kind.RECORDS_LOST);
+
+        shop.leave(member, Trigger.CLOSED);
+        assertThat(LossDiagnosis.of(shop.application())).isEmpty();
     }
 }

@@ -503,7 +503,7 @@ class RiskChecksTest {
         assertThat(kinds(shop)).containsExactly(Kind.OFFSETS_EXPIRE);
 
         var outage = new Span(NOW.minusSeconds(80), NOW, Activity.WAITING_FOR_BROKER, OptionalInt.of(1));
-        assertThat(kinds(shop.activity(new GroupActivity(List.of(), List.of(), Optional.of(outage)))))
+        assertThat(kinds(shop.activity(new GroupActivity(List.of(), List.of(), Optional.of(outage), Optional.empty()))))
                 .isEmpty();
     }
 

@@ -236,7 +236,7 @@ class DiscoveryTest {
 
         assertThat(names()).containsExactly("shop");
         assertThat(applications.problems("shop")).singleElement().satisfies(problem -> {
-            assertThat(problem.title()).isEqualTo("Stopped");
+            assertThat(problem.title()).isEqualTo("No instance is reading");
             assertThat(problem.text()).startsWith("About 10 records wait");
         });
     }

@@ -264,6 +264,8 @@ class NormalRhythmsTest {
         world.input(1);
         runJob(1, MINUTE, 0);
         runQuietly(29 * MINUTE);
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+        assertThat(Diagnosis.isStopped(world.shop())).isTrue();
         assertThat(ignoredKinds()).containsExactly(Kind.STOPPED);
         assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
 

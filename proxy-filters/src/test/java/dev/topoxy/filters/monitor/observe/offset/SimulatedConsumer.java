@@ -9,7 +9,6 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Partitions;
-import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
@@ -176,7 +175,7 @@ final class SimulatedConsumer {
         RequestContext context =
                 new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, address, 0, 0, id, 0);
         if (through == proxy) {
-            origin = new MemberEvent.Origin(GROUP, id, Protocol.CONSUMER, connection.id(), connection.client());
+            origin = new MemberEvent.Origin(GROUP, id, world.protocol, connection.id(), connection.client());
         }
         return new Observers(through.offsets.observers(connection), HeapShare.unlimited(), header -> context);
     }

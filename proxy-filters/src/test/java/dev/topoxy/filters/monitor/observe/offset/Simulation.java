@@ -4,6 +4,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.StubbedModel;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Brokers, the consumers of the group {@code shop} and a proxy, on a clock that advances in steps of one second. */
 final class Simulation implements BrokerQueries {
@@ -53,6 +55,7 @@ final class Simulation implements BrokerQueries {
 
     Optional<String> whyUnavailable = Optional.empty();
     boolean denied;
+    boolean topicsAreDeleted;
 
     /** Whether consumers have {@code auto.offset.reset=latest}. */
     boolean resetsToLatest;
@@ -60,6 +63,7 @@ final class Simulation implements BrokerQueries {
     int queries;
     Duration clockError = Duration.ZERO;
     Mode mode = Mode.GATEWAY;
+    Protocol protocol = Protocol.CONSUMER;
 
     /** The groups in the description store, and when they were last seen. */
     final Map<String, Instant> stored = new HashMap<>();
@@ -263,6 +267,11 @@ final class Simulation implements BrokerQueries {
 
     @Override
     public Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound) {
+        if (topicsAreDeleted) {
+            return new Answers<>(
+                    Map.of(),
+                    partitions.stream().collect(Collectors.toMap(each -> each, each -> new TimeoutException())));
+        }
         Map<TopicPartition, Long> offsets = partitions.stream()
                 .collect(Collectors.toMap(each -> each, each -> switch (bound) {
                     case START -> log(each).start();

@@ -70,7 +70,7 @@ class StoppedGroupsTest {
         world.log(0).append(700);
         world.run(150);
         assertThat(world.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.title()).isEqualTo("Stopped");
+            assertThat(problem.title()).isEqualTo("No instance is reading");
             assertThat(problem.text()).startsWith("700 records wait.");
         });
 
