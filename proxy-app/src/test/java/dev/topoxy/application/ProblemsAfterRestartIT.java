@@ -98,11 +98,14 @@ class ProblemsAfterRestartIT {
             assertThat(each.problem().path("since").asText()).as(each.store).isEqualTo(since.get(each));
         }
         for (Gateway each : gateways) {
-            await(() -> assertThat(each.problem().path("text").asText()).contains("The oldest has waited"));
+            await(() -> assertThat(each.problem().path("text").asText())
+                    .contains("records wait")
+                    .doesNotContain("last confirmed"));
             assertThat(each.problem().path("text").asText()).startsWith(RECORDS - READ + " records wait.");
         }
         assertThat(memory.age()).isBetween(WAITED, WAITED.plusMinutes(15));
         for (Gateway each : withStore) {
+            assertThat(each.problem().path("text").asText()).contains("was the last to leave the group");
             assertThat(each.age()).as(each.store).isGreaterThan(Duration.ofMinutes(2));
             assertThat(each.problem().path("since").asText()).as(each.store).isEqualTo(since.get(each));
             assertThat(each.shown.exported()).as("the groups of other proxies").doesNotContain(memory.group());

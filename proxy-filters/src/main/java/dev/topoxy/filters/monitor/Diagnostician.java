@@ -160,10 +160,8 @@ final class Diagnostician {
             risks.get().note(application);
             found.addAll(risks.get().lossesAhead(application, found));
         }
-        if (offsets.isDeleted(name)) {
-            problems.deleted(name);
-        }
-        problems.update(application, found, lineage);
+        problems.update(application, found, lineage, offsets.isDeleted(name));
+        keepEvidence(application);
         timelines.record(
                 application, problems.reported(name), snapshots.sources().catalog());
         Map<String, Reason> restoring = new HashMap<>();
@@ -172,6 +170,15 @@ final class Diagnostician {
         fleet.groups().restoring(name, restoring);
 
         return problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries();
+    }
+
+    /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
+    private void keepEvidence(Application application) {
+        List<Problem> whileDown = application.hasLiveReaders() ? List.of() : problems.reported(application.name());
+        checkpoints.includeSummaries(application.name(), !whileDown.isEmpty());
+        if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
+            fleet.renewRestored(application.name());
+        }
     }
 
     Optional<Duration> inputRetention(Application application) {

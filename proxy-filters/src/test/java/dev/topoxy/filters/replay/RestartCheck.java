@@ -75,7 +75,7 @@ final class RestartCheck {
     private void checkSuccessor(Naming last, Shown shown) {
         boolean isSaved = plan.store() != Plan.Store.MEMORY && last.until - last.since >= DIAGNOSIS;
         if (shown.is(Status.HEALTHY) && (isSaved || isAboutWaitingRecords(last.problem))) {
-            report(shown, last, "not healthy");
+            report(shown, last, Violation.Type.WRONG_HEALTHY, "not healthy");
         } else if (isSaved
                 && knowsApplication(shown)
                 && named(last.fault, shown)
@@ -83,7 +83,7 @@ final class RestartCheck {
                                 .isBefore(recording
                                         .start()
                                         .plusMillis(shown.proxy().startedAt())))) {
-            report(shown, last, "it with its earlier start");
+            report(shown, last, Violation.Type.ENDED_BY_RESTART, "it with its earlier start");
         }
     }
 
@@ -100,10 +100,10 @@ final class RestartCheck {
                 : shown.at() >= proxy.startedAt() + DIAGNOSIS;
     }
 
-    private void report(Shown shown, Naming last, String expected) {
+    private void report(Shown shown, Naming last, Violation.Type type, String expected) {
         violations.accept(new Violation(
                 shown.at(),
-                Violation.Type.ENDED_BY_RESTART,
+                type,
                 plan.nameOf(shown.proxy().number()) + " shows " + shown.outline() + ", but had "
                         + Plan.word(last.problem.kind()) + " before its restart, expected " + expected));
     }

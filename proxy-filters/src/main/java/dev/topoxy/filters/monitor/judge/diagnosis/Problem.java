@@ -1,5 +1,6 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
+import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import java.time.Duration;
 import java.time.Instant;
@@ -166,7 +167,7 @@ public record Problem(
         }
 
         /** Returns whether such a problem names why its application stops or slows down. */
-        boolean isCause() {
+        public boolean isCause() {
             return role == Role.CAUSE;
         }
 
@@ -200,6 +201,11 @@ public record Problem(
         /** Returns whether such a problem consists of records that wait. */
         boolean isAboutWaitingRecords() {
             return this == STOPPED || this == NO_PROGRESS || this == FALLING_BEHIND;
+        }
+
+        /** Returns whether such a problem is over as soon as all partitions are current. */
+        boolean showsInOffsets() {
+            return isAboutWaitingRecords() || this == OPEN_TRANSACTION || this == RESTORING || this == RESTORE_STUCK;
         }
 
         /** Returns whether other applications get their records later because of such a problem. */
@@ -295,6 +301,13 @@ public record Problem(
     /** Returns this problem with another sentence at the end of its text. */
     public Problem adding(String sentence) {
         return new Problem(kind, subject, title, text + " " + sentence, since, location, command, affects, mentions);
+    }
+
+    /** Returns this problem with a note on how old its texts are. The title of a stop loses its age, which would stand still. */
+    Problem unconfirmedFor(Duration time) {
+        String timeless = kind == Kind.STOPPED ? "Stopped" : title;
+        return new Problem(kind, subject, timeless, text, since, location, command, affects, mentions)
+                .adding("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago.");
     }
 
     Problem startingAt(Instant start) {

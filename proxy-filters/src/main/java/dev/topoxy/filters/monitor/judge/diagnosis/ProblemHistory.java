@@ -30,14 +30,30 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
         past = List.copyOf(past);
     }
 
+    /** Whether a problem was already reported before this proxy started. */
+    enum Origin {
+        NEW,
+        /** Only the checkpoint has it. */
+        RESTORED,
+        FOUND_AGAIN
+    }
+
     /**
      * A problem.
      *
      * @param first time when the problem was first found
-     * @param last time when the problem was last found
+     * @param last time until which the problem is taken to have lasted
+     * @param foundAt time when a rule last found it, which is earlier while facts are missing
      * @param hasReturned whether it had ended shortly before
      */
-    record Entry(Problem problem, Instant first, Instant last, boolean hasReturned) {
+    record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {
+        private Entry keptUntil(Instant now) {
+            return new Entry(problem, first, now, foundAt, hasReturned, origin);
+        }
+
+        private Problem shown() {
+            return foundAt.isBefore(last) ? problem.unconfirmedFor(Duration.between(foundAt, last)) : problem;
+        }
 
         private boolean hasLasted() {
             return !last.isBefore(first.plus(problem.kind().reportAfter()));
@@ -48,12 +64,18 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
             Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
             // After the clock was set back, the problem has lasted as long as before.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
-            return new Entry(found.startingAt(since), start, now, hasReturned);
+            return new Entry(
+                    found.startingAt(since),
+                    start,
+                    now,
+                    now,
+                    hasReturned,
+                    origin == Origin.NEW ? origin : Origin.FOUND_AGAIN);
         }
 
         private Entry notBefore(Instant earliest) {
             return problem.since().isBefore(earliest)
-                    ? new Entry(problem.startingAt(earliest), first, last, hasReturned)
+                    ? new Entry(problem.startingAt(earliest), first, last, foundAt, hasReturned, origin)
                     : this;
         }
 
@@ -69,24 +91,29 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     /**
      * Returns the history after another diagnosis.
      *
+     * @param mayGoOn selects the problems that stay although they were not found
      * @param earliest the earliest start of a problem that has not been reported yet
      */
-    ProblemHistory after(List<Problem> found, Instant earliest, Norm norm, Instant now) {
+    ProblemHistory after(List<Problem> found, Predicate<Entry> mayGoOn, Instant earliest, Norm norm, Instant now) {
         List<Entry> next = new ArrayList<>();
         for (Problem problem : found) {
             Optional<Entry> known = find(problem);
             Entry entry = known.map(each -> each.again(problem, now))
-                    .orElseGet(() -> new Entry(problem, now, now, isRelapse(problem, now)));
+                    .orElseGet(() -> new Entry(problem, now, now, now, isRelapse(problem, now), Origin.NEW));
             if (!isPastEvent(problem)) {
                 next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest));
             }
         }
         List<Entry> ended = new ArrayList<>(past);
         for (Entry entry : entries) {
-            boolean gone = found.stream().noneMatch(entry.problem::isSameAs);
-            if (gone && entry.hasLasted() && !entry.hasEnded(now)) {
+            if (!entry.hasLasted() || found.stream().anyMatch(entry.problem::isSameAs)) {
+                continue;
+            }
+            if (mayGoOn.test(entry)) {
+                next.add(entry.keptUntil(now));
+            } else if (!entry.hasEnded(now)) {
                 next.add(entry);
-            } else if (gone && entry.hasLasted()) {
+            } else {
                 ended.removeIf(earlier -> earlier.problem.isSameAs(entry.problem));
                 ended.add(entry);
             }
@@ -97,11 +124,25 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     }
 
     /** Returns this history with problems that were reported before this proxy started, as if it had reported them. */
-    ProblemHistory with(List<Problem> inherited, Instant now) {
-        Stream<Entry> added = inherited.stream()
-                .filter(problem -> find(problem).isEmpty())
-                .map(problem -> new Entry(problem, now.minus(problem.kind().reportAfter()), now, false));
+    ProblemHistory with(SavedProblems saved, Instant now) {
+        Stream<Entry> added = saved.problems().stream()
+                .filter(each -> find(each.problem()).isEmpty() && !Patience.BEFORE_START.hasPassed(each.foundAt(), now))
+                .map(each -> new Entry(
+                        each.problem(),
+                        now.minus(each.problem().kind().reportAfter()),
+                        now,
+                        each.foundAt(),
+                        false,
+                        Origin.RESTORED));
         return new ProblemHistory(Stream.concat(entries.stream(), added).toList(), past, norm, isEmpty() ? now : time);
+    }
+
+    /** Returns the reported problems for a checkpoint. */
+    SavedProblems toSave() {
+        return new SavedProblems(entries.stream()
+                .filter(entry -> entry.hasLasted() && !isIgnored(entry))
+                .map(entry -> new SavedProblems.Saved(entry.problem, entry.foundAt))
+                .toList());
     }
 
     /** A rule may find an event again, for example when the application falls behind after a loss. */
@@ -188,7 +229,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
                         .thenComparing(
                                 Entry::problem,
                                 Comparator.comparing(Problem::kind).thenComparing(Problem::since)))
-                .map(Entry::problem)
+                .map(Entry::shown)
                 .toList();
     }
 

@@ -2,17 +2,19 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.judge.diagnosis.InheritedProblems.Saved;
-import dev.topoxy.filters.monitor.judge.diagnosis.InheritedProblems.Section;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.judge.diagnosis.ProblemHistory.Entry;
+import dev.topoxy.filters.monitor.judge.diagnosis.ProblemHistory.Origin;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 public final class ProblemTracker {
@@ -36,7 +37,9 @@ public final class ProblemTracker {
     /** When each application was last shown as healthy or with problems, and not as unknown. */
     private final BoundedMap<String, Instant> lastVerdicts;
 
-    private final BoundedMap<String, InheritedProblems> inherited;
+    /** Since when each application that still has problems has worked. */
+    private final BoundedMap<String, Instant> workingSince;
+
     private final LongSupplier nanoTime;
     private final long startNanos;
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
@@ -45,7 +48,7 @@ public final class ProblemTracker {
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = new BoundedMap<>(share, EXPIRY, nanoTime);
         lastVerdicts = new BoundedMap<>(share, EXPIRY, nanoTime);
-        inherited = new BoundedMap<>(share, EXPIRY, nanoTime);
+        workingSince = new BoundedMap<>(share, EXPIRY, nanoTime);
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
         subscribe(new ProblemLog(cluster));
@@ -54,59 +57,41 @@ public final class ProblemTracker {
     /** Keeps the reported problems across a restart. Those that are restored do not start again. */
     public void keepIn(Checkpoints checkpoints, InstantSource clock) {
         checkpoints.register(
-                "problems", Section.class, this::save, (name, saved, savedAt) -> restore(name, saved, clock.instant()));
+                "problems",
+                SavedProblems.class,
+                name -> Optional.of(history(name).toSave())
+                        .filter(saved -> !saved.problems().isEmpty()),
+                (name, saved, savedAt) -> histories.put(
+                        name, history(name).with(saved, clock.instant().truncatedTo(ChronoUnit.SECONDS))));
         subscribe(event -> checkpoints.saveSoon(event.application()));
-    }
-
-    private Optional<Section> save(String name) {
-        ProblemHistory history = history(name);
-        Optional<InheritedProblems> earlier = Optional.ofNullable(inherited.get(name));
-        List<Saved> problems = history.reported().stream()
-                .map(problem -> earlier.flatMap(each -> each.findOpen(problem))
-                        .orElseGet(() -> new Saved(problem, history.time())))
-                .toList();
-        return problems.isEmpty() ? Optional.empty() : Optional.of(new Section(problems));
-    }
-
-    private void restore(String name, Section saved, Instant now) {
-        InheritedProblems problems = InheritedProblems.of(saved).at(now);
-        if (inherited.tryPut(name, problems) && !problems.open().isEmpty()) {
-            histories.put(name, history(name).with(problems.openProblems(), now));
-        }
     }
 
     /** Returns whether a problem was already reported before this proxy started, as far as its store tells. */
     public boolean wasReportedBefore(String application, Problem problem) {
-        InheritedProblems earlier = inherited.get(application);
-        return earlier != null && earlier.includes(problem);
-    }
-
-    /** Ends the problems that a deleted application had before the start. */
-    public void deleted(String application) {
-        inherited.remove(application);
+        return history(application)
+                .find(problem)
+                .filter(entry -> entry.origin() != Origin.NEW)
+                .isPresent();
     }
 
     public void subscribe(Consumer<ProblemEvent> listener) {
         listeners.add(listener);
     }
 
-    /** Records the problems that an application has now, and tells the listeners what has changed. */
-    public void update(Application application, List<Problem> diagnosed, Lineage lineage) {
+    /**
+     * Records the problems that an application has now, and tells the listeners what has changed.
+     *
+     * @param isDeleted whether the brokers have no offsets of its group any more
+     */
+    public void update(Application application, List<Problem> found, Lineage lineage, boolean isDeleted) {
         String name = application.name();
-        List<Problem> found = withInherited(
-                application,
-                diagnosed.stream()
-                        .filter(problem -> problem.kind() != Kind.STOPPED || !mayBeReconnecting(application))
-                        .map(problem -> backdated(problem, application))
-                        .toList());
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
-        // While facts are missing, nothing shows that a problem has ended.
-        Stream<Problem> kept = Stream.concat(before.reported().stream(), before.ignored().stream())
-                .filter(problem -> !application.observed().isComplete()
-                        && found.stream().noneMatch(other -> other.kind() == problem.kind()));
+        boolean recovers = !before.isEmpty() && evidentlyWorks(application);
+        workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         ProblemHistory after = before.after(
-                Stream.concat(found.stream(), kept)
+                found.stream()
+                        .map(problem -> backdated(problem, application))
 
                         // An event is no illusion of the pause, and may be over before the others are reported again.
                         .filter(problem -> !catchingUp
@@ -118,6 +103,7 @@ public final class ProblemTracker {
                                         .orElseGet(() -> lineage.affectedBy(name)))
                                 : problem)
                         .toList(),
+                entry -> lacksFacts(entry, application) && !isRefuted(entry, application, found, isDeleted),
                 earliestStart(application),
                 application.norm(),
                 application.time());
@@ -132,21 +118,48 @@ public final class ProblemTracker {
         after.changesSince(before, name).forEach(event -> listeners.forEach(listener -> listener.accept(event)));
     }
 
-    /** Returns whether silent members may only have lost their connections when this proxy restarted. */
-    private boolean mayBeReconnecting(Application application) {
-        return !application.membership().members().isEmpty() && !Patience.RESTART.isOverAfter(uptime());
+    /** Returns whether the rules may only miss a problem because of a restart, a pause, or summaries that do not arrive. */
+    private static boolean lacksFacts(Entry entry, Application application) {
+        ObservedPeriod observed = application.observed();
+        if (!observed.isComplete()) {
+            return true;
+        } else if (entry.problem().kind().isEvent()) {
+            return false;
+        }
+        return entry.origin() == Origin.RESTORED
+                ? !Patience.BEFORE_START.isOverAfter(
+                        Duration.between(entry.foundAt(), application.time()).abs())
+                : entry.foundAt().isBefore(observed.from())
+                        && !Patience.TAKEOVER.isOverAfter(observed.since(entry.foundAt()));
     }
 
-    private List<Problem> withInherited(Application application, List<Problem> found) {
-        InheritedProblems before = inherited.get(application.name());
-        if (before == null || before.open().isEmpty()) {
-            return found;
+    /** The offsets show at once that records no longer wait. An error or a loop is only over if it does not come back. */
+    private boolean isRefuted(Entry entry, Application application, List<Problem> found, boolean isDeleted) {
+        Kind kind = entry.problem().kind();
+        Instant works = workingSince.get(application.name());
+        // The partitions of an instance that has not shown itself may be missing.
+        boolean endsAtOnce = kind.showsInOffsets() && !application.instances().isPartial();
+        if (found.stream().anyMatch(other -> other.kind() == kind) || (isDeleted && !kind.isCause())) {
+            return true;
+        } else if (!application.observed().isComplete()) {
+            return false;
+        } else if (works != null && (endsAtOnce || Patience.TAKEOVER.hasPassed(works, application.time()))) {
+            return true;
         }
-        // At first, the partitions of an instance that has not shown itself are missing.
-        boolean seesAll = !application.instances().isPartial() || Patience.RESTART.isOverAfter(uptime());
-        InheritedProblems after = before.after(application, found, seesAll && evidentlyWorks(application));
-        inherited.put(application.name(), after);
-        return Stream.concat(found.stream(), after.openProblems().stream()).toList();
+        GroupOffsets offsets = application.offsets();
+        return switch (kind) {
+            case STOPPED ->
+                application.hasLiveMembers()
+                        || offsets.runsElsewhere()
+                        || offsets.lag().orElse(-1) == 0;
+            case BROKER_UNAVAILABLE ->
+                application.obstacles().haveEndedSince(entry.problem().since());
+            default ->
+                found.stream().anyMatch(other -> other.kind() == Kind.STOPPED && kind.showsInOffsets())
+                        || (!kind.isCause()
+                                && !found.isEmpty()
+                                && Patience.SLOW_REPETITION.hasPassed(entry.foundAt(), application.time()));
+        };
     }
 
     /** If records have waited since before this proxy started, it has not seen their problem begin. */

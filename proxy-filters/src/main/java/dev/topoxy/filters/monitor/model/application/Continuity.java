@@ -155,10 +155,12 @@ final class Continuity {
     /** A store is restored from the start of its changelog up to the end, which must enclose all that was written. */
     private void checkRestore(Beginning restore) {
         logged(restore.previous());
+        // A proxy that resumes after a pause passes on ends that the broker named before the latest writes.
+        boolean isFresh = isClearlyBefore(group.application().observed().from(), restore.at());
         if (restore.rejected() >= 0) {
             add(Cause.TRIMMED, Effect.MISSING, Math.max(0, deletedTo), restore.offset(), reached, restore.at());
             deletedTo = Math.max(deletedTo, restore.offset());
-        } else if (restore.offset() < reached.offset() && isClearlyBefore(reached.at(), restore.at())) {
+        } else if (isFresh && restore.offset() < reached.offset() && isClearlyBefore(reached.at(), restore.at())) {
             add(Cause.TRUNCATED, Effect.MISSING, restore.offset(), reached.offset(), reached, restore.at());
             reached = new Point(restore.offset(), restore.at());
         } else {

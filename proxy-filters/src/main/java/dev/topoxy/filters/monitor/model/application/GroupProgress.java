@@ -125,7 +125,7 @@ final class GroupProgress {
     synchronized Result update(GroupSituation seen, Mode mode, int maxPartitions) {
         Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
         GroupSituation group =
-                committedBeforeStart && !Patience.INHERITED.isOverAfter(followedFor) ? seen.withCommits() : seen;
+                committedBeforeStart && !Patience.BEFORE_START.isOverAfter(followedFor) ? seen.withCommits() : seen;
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();

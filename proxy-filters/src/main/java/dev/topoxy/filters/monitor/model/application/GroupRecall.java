@@ -63,7 +63,7 @@ final class GroupRecall {
         this.tracker = tracker;
         this.fleet = fleet;
         this.mode = mode;
-        restored = new BoundedMap<>(share, Patience.INHERITED.duration(), clock::nanoTime);
+        restored = new BoundedMap<>(share, Patience.BEFORE_START.duration(), clock::nanoTime);
     }
 
     void doNotListGroups() {
@@ -118,7 +118,9 @@ final class GroupRecall {
      */
     void lookForStoppedGroups(
             GroupCatalog groups, Checkpoints checkpoints, Supplier<Set<String>> observed, Set<String> troubled) {
-        if (hasLooked || !Patience.RESTART.isOverAfter(uptime()) || !groups.isLoaded() || !checkpoints.restoresAll()) {
+        // A store names the groups that used this proxy, and those that still do send a heartbeat soon.
+        Patience toConnect = checkpoints.hasStore() ? Patience.HEARTBEAT : Patience.RESTART;
+        if (hasLooked || !toConnect.isOverAfter(uptime()) || !groups.isLoaded() || !checkpoints.restoresAll()) {
             return;
         }
         if (fleet.whyGroupsAreMissing().isPresent()) {

@@ -88,7 +88,7 @@ public enum Patience {
     RELAPSE(
             Duration.ofMinutes(2),
             "The same for slowness or an imbalance that has returned within this time, so that it does not flap."),
-    INHERITED(Duration.ofHours(1), "A problem from before a restart of Topoxy ends, unless it is found again."),
+
     STATE_LOSS_SHOWN(Duration.ofDays(1), "State that a new version has left behind is reported."),
 
     AFTER_PAUSE(Duration.ofMinutes(1), "No new problem is reported after a proxy was paused."),
@@ -104,7 +104,9 @@ public enum Patience {
     SYMPTOM_MESSAGE(Duration.ofSeconds(16), "The same for a problem whose cause may still appear."),
     NEXT_MESSAGE(Duration.ofSeconds(30), "A change or a recovery is sent."),
     SAME_OUTAGE(Duration.ofMinutes(5), "Applications that lose or regain brokers within this time share one message."),
-    BEFORE_START(Duration.ofHours(1), "An application that stopped longer before Topoxy started is not sent.");
+    BEFORE_START(
+            Duration.ofHours(1),
+            "A problem from before Topoxy started ends unless it is found again, and an older stop is not sent.");
 
     private final Duration duration;
     private final String meaning;

@@ -70,6 +70,7 @@ public final class RestoreAssessment {
                 .collect(Collectors.groupingBy(reader -> List.of(reader.owner(), reader.instance())))
                 .values()
                 .stream()
+                .filter(ofThread -> !facts.mayHaveFinished(ofThread))
                 .flatMap(ofThread -> new RestoreAssessment(known, inputs, ofThread).restores())
                 .sorted(Comparator.comparing(Restore::role)
                         .thenComparing(Restore::instance)

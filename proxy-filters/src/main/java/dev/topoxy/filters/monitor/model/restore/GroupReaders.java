@@ -38,6 +38,13 @@ public record GroupReaders(List<ChangelogReader> readers, Optional<Instant> caug
                 Stream.concat(caughtUpAt.stream(), other.caughtUpAt.stream()).max(Comparator.naturalOrder()));
     }
 
+    /** Returns whether a consumer may have finished on a later connection. One that has finished is not listed. */
+    public boolean mayHaveFinished(List<ChangelogReader> connections) {
+        Instant caughtUp = caughtUpAt.orElse(Instant.MIN);
+        return connections.stream()
+                .allMatch(each -> each.closedAt().filter(caughtUp::isAfter).isPresent());
+    }
+
     /** Returns what remains true when the proxy of these connections is gone. */
     GroupReaders withoutProxy() {
         return new GroupReaders(

@@ -22,6 +22,11 @@ public record Obstacles(List<Outage> outages, Optional<Instant> lastReturn, Stal
         outages = List.copyOf(outages);
     }
 
+    /** Returns whether all brokers are back, and the last one has returned after a time. */
+    public boolean haveEndedSince(Instant time) {
+        return outages.isEmpty() && lastReturn.filter(time::isBefore).isPresent();
+    }
+
     /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static Obstacles of(List<Obstacles> parts) {
         return new Obstacles(

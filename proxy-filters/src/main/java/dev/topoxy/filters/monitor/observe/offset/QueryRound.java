@@ -203,8 +203,11 @@ final class QueryRound {
                 .map(OffsetQuestions::members)
                 .orElse(false));
         brokers.haveMembers(asked)
-                .forEach((id, any) ->
-                        tracker.changeIfKnown(id, group -> group.queries().brokerHasMembers(any, now)));
+                .forEach((id, any) -> tracker.changeIfKnown(id, group -> {
+                    // The summary that has shown its members will expire.
+                    group.expectMembers();
+                    group.queries().brokerHasMembers(any, now);
+                }));
     }
 
     private void fail(TrackedOffsets group, String topic, Throwable error) {

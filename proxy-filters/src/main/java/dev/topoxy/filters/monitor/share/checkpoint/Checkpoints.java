@@ -8,6 +8,7 @@ import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.share.checkpoint.CheckpointSections.Checkpoint;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.monitor.share.fleet.SavedSummaries;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
@@ -52,6 +53,9 @@ public final class Checkpoints {
     /** The applications whose checkpoint has been looked for, and whether there was one. */
     private final BoundedMap<String, Boolean> restored;
 
+    /** The applications whose checkpoints include the last summaries. */
+    private final BoundedMap<String, Boolean> summarized;
+
     private volatile Optional<GroupRecords> store = Optional.empty();
     private volatile boolean hasRestoredAll;
     private long retryNanos;
@@ -63,7 +67,25 @@ public final class Checkpoints {
         startNanos = clock.nanoTime();
         retryNanos = startNanos;
         restored = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
+        summarized = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
         writer = new CheckpointWriter(sections, share, runner);
+        register(
+                "summaries",
+                SavedSummaries.class,
+                name -> summarized.get(name) == null ? Optional.empty() : Optional.of(fleet.save(name)),
+                (name, saved, savedAt) -> fleet.restore(name, saved));
+    }
+
+    /**
+     * Sets whether the checkpoint of an application includes the last summaries of all proxies. That only suits one that is
+     * down. Running clients show their facts again, and their saved members and offsets would be outdated.
+     */
+    public void includeSummaries(String application, boolean include) {
+        if (!include) {
+            summarized.remove(application);
+        } else if (summarized.use(application) == null && summarized.tryPutQuietly(application, true)) {
+            saveSoon(application);
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.group.Membership;
+import dev.topoxy.filters.monitor.share.fleet.SavedSummaries.Saved;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Source;
 import dev.topoxy.filters.monitor.share.fleet.Summaries.Summary;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -37,6 +39,9 @@ public final class Fleet {
 
     /** The end of the last pause of a proxy. */
     private record Pause(Instant resumedAt) {}
+
+    /** Identifies this proxy until it restarts. */
+    final Uuid self = Uuid.randomUuid();
 
     private final GroupRegistry groups;
     private final Sections sections = new Sections();
@@ -276,6 +281,36 @@ public final class Fleet {
         return readsAllGroups() || hasClientsHere(groupId);
     }
 
+    /** Returns this proxy's summary of a group, and the last ones of the others. */
+    public SavedSummaries save(String groupId) {
+        Membership here = groups.membership(groupId).orElse(Membership.NONE);
+        Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
+        return new SavedSummaries(Stream.concat(Stream.of(own), summaries.of(groupId))
+                .filter(summary -> !summary.isEmpty())
+                .map(summary -> Saved.of(summary, groups.now().minus(age(summary))))
+                .sorted(Comparator.comparing(Saved::time).reversed())
+                .toList());
+    }
+
+    /** Adds the summaries from a checkpoint as old ones. */
+    public void restore(String groupId, SavedSummaries saved) {
+        for (Saved each : saved.summaries()) {
+            Duration age = Duration.between(each.time(), groups.now()).abs();
+            if (age.compareTo(SavedSummaries.MAX_AGE) < 0) {
+                Summary summary = each.summary(sections, nanoTime.getAsLong() - age.toNanos());
+                summaries.addIfAbsent(new Source(groupId, summary.proxy()), summary);
+            }
+        }
+    }
+
+    /** Keeps the restored summaries of a group beyond the hour after which old summaries expire. */
+    public void renewRestored(String groupId) {
+        summaries
+                .of(groupId)
+                .filter(summary -> summary.isRestored() && age(summary).compareTo(SavedSummaries.MAX_AGE) < 0)
+                .forEach(summary -> summaries.renew(new Source(groupId, summary.proxy())));
+    }
+
     Sections sections() {
         return sections;
     }
@@ -301,7 +336,8 @@ public final class Fleet {
 
     private boolean isCurrent(Summary summary) {
         long completeUntil = coverage.map(Coverage::completeUntil).orElseGet(nanoTime::getAsLong);
-        return completeUntil - summary.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
+        return !summary.isRestored()
+                && completeUntil - summary.receivedNanos() <= interval.toNanos() * INTERVALS_TO_EXPIRY;
     }
 
     private boolean isRecent(long nanos) {
@@ -327,7 +363,7 @@ public final class Fleet {
     /** Replaces what another proxy has seen of a group. Only groups with members at this proxy displace current ones. */
     void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
         Source source = new Source(groupId, proxy);
-        Summary summary = new Summary(membership, Map.copyOf(snapshots), nanoTime.getAsLong());
+        Summary summary = new Summary(proxy, membership, Map.copyOf(snapshots), nanoTime.getAsLong(), false);
         if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
             share.reject(HeapSize.of(summary));
             summaryIgnored();

@@ -64,9 +64,6 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
 
     private final RateLimitedLog log = new RateLimitedLog(FeatureLoggers.of(FleetExchange.class), Duration.ofHours(1));
 
-    /** Identifies this proxy until it restarts. */
-    private final Uuid self = Uuid.randomUuid();
-
     private final Fleet fleet;
     private final Mode mode;
     private final Coverage coverage;
@@ -183,8 +180,8 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
     private byte[] header(byte format) {
         return ByteBuffer.allocate(HEADER_BYTES)
                 .put(format)
-                .putLong(self.getMostSignificantBits())
-                .putLong(self.getLeastSignificantBits())
+                .putLong(fleet.self.getMostSignificantBits())
+                .putLong(fleet.self.getLeastSignificantBits())
                 .array();
     }
 
@@ -261,7 +258,7 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
                 return;
             }
             Uuid proxy = new Uuid(bytes.getLong(), bytes.getLong());
-            if (proxy.equals(self) || proxy.equals(Report.HERE)) {
+            if (proxy.equals(fleet.self) || proxy.equals(Report.HERE)) {
                 return;
             }
             if (format == CLIENTS) {

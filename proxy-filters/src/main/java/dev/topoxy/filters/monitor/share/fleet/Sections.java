@@ -87,6 +87,17 @@ final class Sections {
         section.source().snapshot().apply(groupId).ifPresent(snapshot -> snapshots.put(name, snapshot));
     }
 
+    /** Returns the types of the sections that no other one has replaced, by name. */
+    Map<String, Class<? extends Record>> types() {
+        Map<String, Class<? extends Record>> types = new HashMap<>(Map.of(MEMBERSHIP, Membership.class));
+        sections.forEach((name, section) -> {
+            if (section.successor().isEmpty()) {
+                types.put(name, section.type());
+            }
+        });
+        return types;
+    }
+
     static void write(Map<String, Record> snapshots, Instant now, MessageOutput out) throws IOException {
         out.writeLong(now.toEpochMilli());
         out.writeValue(RecordCodec.write(snapshots));

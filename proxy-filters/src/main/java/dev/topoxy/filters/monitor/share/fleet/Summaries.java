@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
-/** The last summary of each other proxy for each group, within a heap share. One thread writes, and any may read. */
+/** The last summary of each other proxy for each group, within a heap share. Thread-safe. */
 final class Summaries {
 
     /** Time for which the last summary of a proxy is kept. A proxy keeps its own groups for as long. */
@@ -21,8 +21,13 @@ final class Summaries {
 
     record Source(String groupId, Uuid proxy) {}
 
-    /** What another proxy has seen of a group. */
-    record Summary(Membership membership, Map<String, Record> sections, long receivedNanos) {
+    /**
+     * What another proxy has seen of a group.
+     *
+     * @param isRestored whether it comes from a checkpoint, so that nothing shows that its proxy still runs
+     */
+    record Summary(
+            Uuid proxy, Membership membership, Map<String, Record> sections, long receivedNanos, boolean isRestored) {
 
         boolean isEmpty() {
             return sections.isEmpty() && membership.equals(Membership.NONE);
@@ -45,6 +50,12 @@ final class Summaries {
         return proxies(groupId).flatMap(proxy -> Stream.ofNullable(summaries.get(new Source(groupId, proxy))));
     }
 
+    /** Keeps a summary for another {@link #RETENTION}. */
+    void renew(Source source) {
+        summaries.use(source);
+        proxiesByGroup.use(source.groupId());
+    }
+
     private Stream<Uuid> proxies(String groupId) {
         return Stream.ofNullable(proxiesByGroup.get(groupId)).flatMap(List::stream);
     }
@@ -54,7 +65,7 @@ final class Summaries {
      *
      * @param isOld selects the summaries that give way, oldest first
      */
-    boolean tryPut(Source source, Summary summary, Predicate<Summary> isOld) {
+    synchronized boolean tryPut(Source source, Summary summary, Predicate<Summary> isOld) {
         if (summary.isEmpty()) {
             summaries.remove(source);
             return true;
@@ -79,8 +90,15 @@ final class Summaries {
                 && proxiesByGroup.tryPutQuietly(source.groupId(), proxiesWith(source));
     }
 
+    /** Adds a summary if there is room, unless its proxy has sent one. */
+    synchronized void addIfAbsent(Source source, Summary summary) {
+        if (summaries.get(source) == null) {
+            tryPut(source, summary);
+        }
+    }
+
     /** Replaces a summary, and evicts any others if necessary. */
-    void put(Source source, Summary summary) {
+    synchronized void put(Source source, Summary summary) {
         summaries.put(source, summary);
         proxiesByGroup.put(source.groupId(), proxiesWith(source));
     }

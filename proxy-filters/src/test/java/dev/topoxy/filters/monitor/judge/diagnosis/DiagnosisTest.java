@@ -169,7 +169,7 @@ class DiagnosisTest {
         for (int second = 0; second < last + 120; second += 5) {
             now = NOW.plusSeconds(second);
             metrics.drop("0_2", second < last + 60 ? 1_204 : 0, 1_000L * (Math.min(second, last) / 10));
-            tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()));
+            tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()), false);
             assertThat(tracker.reported("shop"))
                     .as("after %d s", second)
                     .hasSize(second >= 10 && second < last + 65 ? 1 : 0);
@@ -423,20 +423,20 @@ class DiagnosisTest {
         List<Problem> found = List.of(Problem.of(Kind.UNEVEN_TASKS, "", "Uneven", "", NOW));
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 600; seconds += 10) {
-            history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(seconds));
+            history = history.after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(600));
+        history = history.after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(600));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(605));
+        history = history.after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(605));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(610));
+        history = history.after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(610));
         assertThat(history.entries()).isEmpty();
 
         ProblemHistory peak = ProblemHistory.NONE
-                .after(found, Instant.EPOCH, Norm.NONE, NOW)
-                .after(List.of(), Instant.EPOCH, Norm.NONE, NOW.plusSeconds(10));
+                .after(found, entry -> false, Instant.EPOCH, Norm.NONE, NOW)
+                .after(List.of(), entry -> false, Instant.EPOCH, Norm.NONE, NOW.plusSeconds(10));
         assertThat(peak.entries()).isEmpty();
     }
 
@@ -455,7 +455,8 @@ class DiagnosisTest {
     void one_burst_of_dropped_records_is_reported_at_once() {
         metrics.drop("0_2", 2_000, 2_000);
 
-        ProblemHistory history = ProblemHistory.NONE.after(MetricsDiagnosis.of(shop()), Instant.EPOCH, Norm.NONE, NOW);
+        ProblemHistory history =
+                ProblemHistory.NONE.after(MetricsDiagnosis.of(shop()), entry -> false, Instant.EPOCH, Norm.NONE, NOW);
 
         assertThat(history.reported()).extracting(Problem::kind).containsExactly(Kind.RECORDS_DROPPED);
     }

@@ -48,7 +48,7 @@ class ProblemTrackerTest {
             List<Problem> found = Stream.of(kinds)
                     .map(kind -> Problem.of(kind, "", "Title", "Text.", START))
                     .toList();
-            tracker.update(shop(), found, new Lineage(catalog, new ReportedMetrics("shop"), Set.of()));
+            tracker.update(shop(), found, new Lineage(catalog, new ReportedMetrics("shop"), Set.of()), false);
             timelines.record(shop(), tracker.reported("shop"), catalog);
         }
     }

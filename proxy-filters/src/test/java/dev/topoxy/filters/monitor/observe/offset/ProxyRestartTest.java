@@ -192,6 +192,65 @@ class ProxyRestartTest {
     }
 
     @Test
+    void the_cause_of_a_death_before_the_first_commit_is_found_again_after_each_restart() {
+        useFileStore();
+        world.input(1);
+        SimulatedConsumer consumer = world.start(0, 1);
+        consumer.commitInterval = 0;
+        world.run(10);
+        consumer.dieOfMissingAcl();
+        world.run(120);
+        Problem denied = world.problems().get(0);
+        assertThat(denied.kind()).isEqualTo(Kind.ACCESS_DENIED);
+
+        for (int seconds : List.of(400, 4_000, 400)) {
+            world.restartProxy();
+            world.run(seconds, () -> assertThat(world.problems()).startsWith(denied));
+        }
+
+        world.start(0, 1);
+        world.run(120);
+        assertThat(kinds()).isEmpty();
+    }
+
+    @Test
+    void the_title_of_a_stop_keeps_counting() {
+        useFileStore();
+        suffer(Fault.STOPPED);
+
+        world.restartProxy();
+        world.run(300);
+
+        assertThat(world.problems().get(0).title()).isEqualTo("Stopped 40 min ago");
+    }
+
+    @Test
+    void a_problem_that_no_rule_has_found_again_says_how_old_its_text_is() {
+        useFileStore();
+        suffer(Fault.BLOCKED);
+
+        world.restartProxy();
+        world.run(5);
+        assertThat(world.problems().get(0).text()).containsPattern("Topoxy last confirmed this \\d.* ago");
+        world.run(120);
+        assertThat(world.problems().get(0).text()).doesNotContain("last confirmed");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_pause_of_the_proxy_ends_no_problem(Fault fault) {
+        suffer(fault);
+        world.proxy.groups.pauses().tick();
+
+        world.pause(40);
+
+        world.run(180, () -> {
+            world.proxy.groups.pauses().tick();
+            assertThat(kinds()).containsExactly(fault.kind);
+        });
+    }
+
+    @Test
     void the_problem_of_a_group_that_was_deleted_meanwhile_ends() {
         useFileStore();
         suffer(Fault.STOPPED);

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import static dev.topoxy.filters.monitor.observe.offset.Simulation.GROUP;
 
+import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.identity.RequestContext;
@@ -169,6 +170,10 @@ final class SimulatedConsumer {
     }
 
     private Observers open(Simulation.Proxy through) {
+        return open(through, through.offsets);
+    }
+
+    private Observers open(Simulation.Proxy through, Feature feature) {
         ScriptedConnection connection = new ScriptedConnection(new StubBroker(), through.offsets);
         connection.clientId(id);
         connection.address(address);
@@ -177,7 +182,7 @@ final class SimulatedConsumer {
         if (through == proxy) {
             origin = new MemberEvent.Origin(GROUP, id, world.protocol, connection.id(), connection.client());
         }
-        return new Observers(through.offsets.observers(connection), HeapShare.unlimited(), header -> context);
+        return new Observers(feature.observers(connection), HeapShare.unlimited(), header -> context);
     }
 
     private void heartbeat() {
@@ -359,6 +364,13 @@ final class SimulatedConsumer {
                         .setProducerEpoch((short) producerEpoch)
                         .setCommitted(commit),
                 new EndTxnResponseData().setErrorCode(result.code()));
+    }
+
+    /** Ends because the broker denies its commit. */
+    void dieOfMissingAcl() {
+        observers = open(proxy, proxy.traffic);
+        commit(partitions.get(0), 1, id, Errors.TOPIC_AUTHORIZATION_FAILED);
+        crash();
     }
 
     /** Commits and leaves the group. */

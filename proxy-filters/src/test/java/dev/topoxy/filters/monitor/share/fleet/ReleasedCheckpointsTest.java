@@ -40,7 +40,7 @@ class ReleasedCheckpointsTest {
                 "ledger", Ledger.class,
                 "restores", GroupReaders.class,
                 "progress", recordBeside(Ledger.class, "SavedProgress"),
-                "problems", recordBeside(ProblemTracker.class, "InheritedProblems$Section"),
+                "problems", recordBeside(ProblemTracker.class, "SavedProblems"),
                 "producers", recordBeside(Applications.class, "ProducerCheckpoint"),
                 "changelogs", recordBeside(ClientSettingsTracker.class, "ClientSettingsTracker$CreatedChangelogs"));
         List<byte[]> checkpoints = new ArrayList<>(inFiles("file/checkpoints"));

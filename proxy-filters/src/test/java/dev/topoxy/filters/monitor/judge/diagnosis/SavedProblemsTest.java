@@ -2,9 +2,8 @@ package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.monitor.judge.diagnosis.InheritedProblems.Saved;
-import dev.topoxy.filters.monitor.judge.diagnosis.InheritedProblems.Section;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.filters.monitor.judge.diagnosis.SavedProblems.Saved;
 import dev.topoxy.filters.monitor.share.fleet.RecordBytes;
 import java.io.IOException;
 import java.time.Instant;
@@ -12,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class InheritedProblemsTest {
+class SavedProblemsTest {
 
     private static final Instant NOW = Instant.parse("2026-01-05T14:00:00Z");
 
@@ -24,10 +23,12 @@ class InheritedProblemsTest {
             .mentioning("importer-1", Optional.of("importer"));
 
     private static Problem restored(Problem problem) throws IOException {
-        byte[] bytes = RecordBytes.of(new Section(List.of(new Saved(problem, NOW))));
-        return InheritedProblems.of(RecordBytes.read(bytes, Section.class).orElseThrow())
-                .openProblems()
-                .get(0);
+        byte[] bytes = RecordBytes.of(new SavedProblems(List.of(new Saved(problem, NOW))));
+        return RecordBytes.read(bytes, SavedProblems.class)
+                .orElseThrow()
+                .problems()
+                .get(0)
+                .problem();
     }
 
     @Test
