@@ -255,8 +255,9 @@ class LagIT {
             output.beginTransaction();
             output.sendOffsetsToTransaction(at(name, 10), consumer.groupMetadata());
             output.commitTransaction();
-            assertThat(shown(name).at("/topics/0/partitions/0/committed").asLong())
-                    .isEqualTo(10);
+            await(() -> assertThat(
+                            shown(name).at("/topics/0/partitions/0/committed").asLong())
+                    .isEqualTo(10));
             await(() -> assertThat(shown(name).path("lag").asLong(-1)).isZero());
             await(() -> assertThat(toolLag(name)).isEqualTo(22));
         }

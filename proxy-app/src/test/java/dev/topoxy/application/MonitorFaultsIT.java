@@ -110,7 +110,8 @@ class MonitorFaultsIT {
         awaitHealthy();
 
         try (var fault = new Debugger(DEBUG_PORT, "RiskChecks", "report", MonitorFaultsIT::throwForShop)) {
-            assertThat(details(SHOP).path("notChecked").toString()).contains("check of this application has failed");
+            await(() -> assertThat(details(SHOP).path("notChecked").toString())
+                    .contains("check of this application has failed"));
             assertThat(details(OTHER).path("notChecked").toString()).doesNotContain("has failed");
         }
     }

@@ -55,11 +55,13 @@ class AttributionIT {
             assertThatThrownBy(() -> write(shop, "bob", "bob-secret")).hasCauseInstanceOf(AuthorizationException.class);
             assertThatThrownBy(() -> join(shop, "bob", "bob-secret")).isInstanceOf(AuthorizationException.class);
             assertThatThrownBy(() -> join(shop, Scene.USER, "guess")).isInstanceOf(AuthenticationException.class);
-            JsonNode rejected = proxy.applications().path("rejectedClients");
-            assertThat(rejected.findValuesAsText("title"))
-                    .contains("User alice cannot log in")
-                    .anyMatch(title -> title.startsWith("User bob may not"));
-            assertThat(rejected.findValuesAsText("clientId")).containsOnly("app");
+            await().atMost(Scene.PATIENCE).untilAsserted(() -> {
+                JsonNode rejected = proxy.applications().path("rejectedClients");
+                assertThat(rejected.findValuesAsText("title"))
+                        .contains("User alice cannot log in")
+                        .anyMatch(title -> title.startsWith("User bob may not"));
+                assertThat(rejected.findValuesAsText("clientId")).containsOnly("app");
+            });
 
             // The heartbeat that clears the failed login precedes this time.
             await().during(Duration.ofSeconds(6))

@@ -50,7 +50,7 @@ record Siege(
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(15);
 
     /** These shares keep their entries until they expire or the memory is needed. */
-    private static final Set<String> CACHES = Set.of("coordinator", "groups", "telemetry");
+    private static final Set<String> CACHES = Set.of("coordinator", "groups", "verdicts", "telemetry");
 
     private static final String LARGE_TOPIC = "large";
 

@@ -12,7 +12,6 @@ import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.Monitor;
 import dev.topoxy.filters.monitor.MonitorSettings;
 import dev.topoxy.filters.monitor.MonitorSetup;
-import dev.topoxy.filters.monitor.UnmonitoredApplications;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
@@ -88,7 +87,7 @@ public final class ClusterModel implements Feature, AutoCloseable {
     }
 
     private Applications unmonitoredView() {
-        Applications all = new UnmonitoredApplications(coordinator.newCatalog(), runner.clock());
+        Applications all = Applications.unmonitored(coordinator.newCatalog(), runner.clock());
         return setup.ownApplicationsOnly() ? all.restrictedTo(coordinator.groups()::knows) : all;
     }
 

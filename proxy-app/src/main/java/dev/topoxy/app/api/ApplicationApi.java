@@ -7,9 +7,9 @@ import dev.topoxy.app.http.Route;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.monitor.Applications;
-import dev.topoxy.filters.monitor.Applications.Entry;
 import dev.topoxy.filters.monitor.Applications.Status;
-import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.SharedProblem;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.filters.monitor.report.timeline.Timeline;
 import java.time.Duration;
@@ -75,20 +75,18 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         cluster.demandAll();
         List<String> gaps = new ArrayList<>(shortagesAnd(cluster.whyIncomplete()));
         gaps.addAll(cluster.discoveryGaps());
-        List<Entry> all = cluster.list();
+        List<Verdict> all = cluster.list();
         Map<String, Integer> counts = new LinkedHashMap<>();
         Arrays.stream(Status.values()).forEach(status -> counts.put(Records.word(status), 0));
-        all.forEach(entry -> counts.merge(Records.word(entry.status()), 1, Integer::sum));
+        all.forEach(verdict -> counts.merge(Records.word(verdict.status()), 1, Integer::sum));
         SummaryReader summaries = new SummaryReader(cluster.groups());
-        List<String> found = all.stream()
-                .map(Entry::name)
-                .filter(name -> summaries.matches(name, search))
+        List<Verdict> found = all.stream()
+                .filter(verdict -> summaries.matches(verdict.name(), search))
                 .toList();
         List<ApplicationList.Item> page = found.stream()
                 .skip(offset)
                 .limit(limit)
-                .flatMap(name -> cluster.find(name).stream())
-                .map(application -> ApplicationList.Item.of(cluster, application))
+                .map(verdict -> ApplicationList.Item.of(cluster, verdict))
                 .toList();
         GroupCatalog groups = cluster.groups();
         return new ApplicationList(
@@ -99,9 +97,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
                 !cluster.isMonitored(),
                 counts,
                 page,
-                cluster.sharedProblems().stream()
-                        .map(ApplicationList.Shared::of)
-                        .toList(),
+                SharedProblem.in(all).stream().map(ApplicationList.Shared::of).toList(),
                 cluster.rejectedClients().stream()
                         .map(ApplicationList.Rejected::of)
                         .toList(),
@@ -117,7 +113,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         return Stream.concat(shortages.get().stream(), missing.stream()).toList();
     }
 
-    private static Application find(Applications cluster, String name) {
+    private static Verdict find(Applications cluster, String name) {
         cluster.demand(name);
         return cluster.find(name).orElseThrow(() -> unknown(cluster.whyIncomplete(name)));
     }
@@ -152,7 +148,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
         return TimelineReport.of(
                 name,
                 cluster.timeline(name).orElseThrow(() -> unknown(gap)),
-                cluster.find(name).flatMap(Application::history),
+                cluster.verdictOn(name).application().history(),
                 length,
                 gap);
     }
@@ -160,6 +156,7 @@ record ApplicationApi(Clusters clusters, Supplier<List<String>> shortages) {
     private History history(AdminRequest request) {
         int minutes = request.number("minutes", HISTORY_MINUTES, 1, HISTORY_MINUTES);
         MetricsHistory history = find(monitored(request), request.argument("application"))
+                .application()
                 .history()
                 .orElseThrow(() -> HttpException.notFound("Neither offsets nor metrics of the application are known."));
         int count = (int) Duration.ofMinutes(minutes).dividedBy(history.interval());

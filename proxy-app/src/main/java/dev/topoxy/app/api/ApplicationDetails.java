@@ -10,6 +10,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Restore;
 import dev.topoxy.filters.monitor.model.application.TaskTime;
@@ -56,26 +57,26 @@ public record ApplicationDetails(
         @Nullable NewVersion deployment,
         @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
 
-    static ApplicationDetails of(Applications cluster, Application application, Instant time, List<String> shortages) {
+    static ApplicationDetails of(Applications cluster, Verdict verdict, Instant time, List<String> shortages) {
+        Application application = verdict.application();
         String name = application.name();
+        Optional<Deployment> deployment = cluster.groups().deployment(name);
         Optional<UsedNames> names = new SummaryReader(cluster.groups()).read(name);
         List<TaskTime> times = TaskTime.all(application);
         return new ApplicationDetails(
                 time,
-                ApplicationSummary.of(cluster, application),
-                cluster.risks(application).notChecked().stream()
-                        .map(NotCheckedEntry::of)
-                        .toList(),
+                ApplicationSummary.of(cluster, verdict),
+                verdict.risks().notChecked().stream().map(NotCheckedEntry::of).toList(),
                 TopicState.all(application, names),
                 cluster.groups().rejection(name).orElse(null),
-                application.topology().mismatch().orElse(null),
+                cluster.groups().topologyState(name).mismatch().orElse(null),
                 NodeLoad.all(application),
                 StoreSize.all(application),
                 names.map(UsedNames::stores).orElse(List.of()),
                 TaskState.all(application),
                 times.stream().map(TaskStreamTime::of).toList(),
                 TaskTime.whyNoResults(application, times).orElse(null),
-                MemberDetails.all(application),
+                MemberDetails.all(application, deployment),
                 application.activity().threads().stream().map(ThreadEntry::of).toList(),
                 application.activity().brokers().stream().map(BrokerEntry::of).toList(),
                 application.restores().all().stream().map(RestoreEntry::of).toList(),
@@ -83,10 +84,7 @@ public record ApplicationDetails(
                         .map(each -> RebalanceEntry.of(application, each))
                         .toList(),
                 application.membership().nextProbe().orElse(null),
-                application
-                        .deployment()
-                        .map(each -> NewVersion.of(cluster, each))
-                        .orElse(null),
+                deployment.map(each -> NewVersion.of(cluster, each)).orElse(null),
                 shortages);
     }
 

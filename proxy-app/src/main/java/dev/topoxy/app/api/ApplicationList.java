@@ -7,9 +7,9 @@ import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.SharedProblem;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.ErrorText;
 import dev.topoxy.filters.monitor.judge.diagnosis.MissingAcls;
-import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.observe.traffic.Failure;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import java.time.Instant;
@@ -46,11 +46,11 @@ public record ApplicationList(
             @JsonUnwrapped ApplicationSummary summary,
             @Nullable NewVersion deployment) {
 
-        static Item of(Applications cluster, Application application) {
+        static Item of(Applications cluster, Verdict verdict) {
             return new Item(
-                    ApplicationSummary.of(cluster, application),
-                    application
-                            .deployment()
+                    ApplicationSummary.of(cluster, verdict),
+                    cluster.groups()
+                            .deployment(verdict.name())
                             .map(each -> NewVersion.of(cluster, each))
                             .orElse(null));
         }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.topoxy.app.config.NormalLines;
 import dev.topoxy.app.json.Records;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of an application that both lists and details show.
  *
+ * @param diagnosedAt time of the diagnosis that the status, the problems and the figures come from
  * @param whyUnknown present if the status is unknown
  * @param monitoringOff whether only its topology and deployments are known
  * @param caughtUpInMs present while it is behind and catches up
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public record ApplicationSummary(
         String application,
         String status,
+        @Nullable Instant diagnosedAt,
         @Nullable String whyUnknown,
         @JsonInclude(Include.NON_DEFAULT) boolean monitoringOff,
         @JsonInclude(Include.NON_DEFAULT) boolean stopped,
@@ -147,31 +151,35 @@ public record ApplicationSummary(
         }
     }
 
-    static ApplicationSummary of(Applications cluster, Application application) {
+    static ApplicationSummary of(Applications cluster, Verdict verdict) {
+        Application application = verdict.application();
         Set<String> tasks = application.activeTasks().keySet();
         Set<String> notRunning = new HashSet<>(application.waitingTasks());
         notRunning.addAll(application.restores().tasks());
         long running = tasks.stream().filter(task -> !notRunning.contains(task)).count();
         GroupOffsets offsets = application.offsets();
-        Applications.Status status = cluster.status(application);
         return new ApplicationSummary(
                 application.name(),
-                Records.word(status),
-                status == Applications.Status.UNKNOWN ? cluster.whyUnknown(application) : null,
+                Records.word(verdict.status()),
+                verdict.diagnosedAt().orElse(null),
+                verdict.whyUnknown().orElse(null),
                 !cluster.isMonitored(),
-                cluster.isStopped(application),
-                cluster.kind(application).map(Records::word).orElse(null),
+                verdict.isStopped(),
+                kind(cluster, application).map(Records::word).orElse(null),
                 application.membership().protocol().map(Records::word).orElse(null),
                 Finding.all(
-                        cluster.problems(application.name()),
+                        verdict.problems(),
                         problem -> NormalLines.of(
-                                cluster.groups().cluster(), application, problem, cluster.inputRetention(application))),
-                Finding.all(cluster.ignoredProblems(application.name()), any -> Optional.empty()),
-                cluster.risks(application).risks().stream()
+                                cluster.groups().cluster(),
+                                application,
+                                problem,
+                                verdict.findings().inputRetention())),
+                Finding.all(verdict.findings().ignored(), any -> Optional.empty()),
+                verdict.risks().risks().stream()
                         .map(risk -> RiskEntry.of(
                                 risk, NormalLines.of(cluster.groups().cluster(), application, risk)))
                         .toList(),
-                cluster.ignoredRisks(application).stream().map(RiskEntry::of).toList(),
+                verdict.ignoredRisks().stream().map(RiskEntry::of).toList(),
                 Numbers.rounded(application.recordsPerSecond(Direction.CONSUMED)),
                 Numbers.rounded(application.recordsPerSecond(Direction.PRODUCED)),
                 Numbers.boxed(application.lag()),
@@ -192,7 +200,7 @@ public record ApplicationSummary(
                 Instances.of(application),
                 application.instances().isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),
-                cluster.whyNoMetrics(application).orElse(null),
+                verdict.sight().whyNoMetrics().orElse(null),
                 cluster.groups()
                         .current(application.name())
                         .map(stored ->
@@ -202,6 +210,17 @@ public record ApplicationSummary(
                         .history()
                         .map(history -> new Series(history.lag(), history.interval()).lastHour())
                         .orElse(null));
+    }
+
+    /** Returns empty if an application has neither members nor offsets nor any trace of Kafka Streams. */
+    private static Optional<GroupKind> kind(Applications cluster, Application application) {
+        return application.membership().kind().or(() -> {
+            if (application.hasTracesOfStreams()
+                    || cluster.groups().group(application.name()).isPresent()) {
+                return Optional.of(GroupKind.STREAMS);
+            }
+            return application.offsets().partitions().isEmpty() ? Optional.empty() : Optional.of(GroupKind.CONSUMER);
+        });
     }
 
     private static Map<String, Integer> countByState(GroupOffsets offsets) {

@@ -107,7 +107,7 @@ public record MemberDetails(
     }
 
     /** Returns the members of an application, sorted by instance and thread. */
-    static List<MemberDetails> all(Application application) {
+    static List<MemberDetails> all(Application application, Optional<Deployment> deployment) {
         Map<String, StreamThread> threads = new HashMap<>();
         application.metrics().threads().forEach(thread -> threads.put(thread.memberId(), thread));
         Map<String, Member> members = new HashMap<>();
@@ -129,9 +129,7 @@ public record MemberDetails(
                                 Optional.ofNullable(members.get(id)),
                                 Optional.ofNullable(threads.get(id)),
                                 tasks.getOrDefault(id, List.of()))));
-        application
-                .deployment()
-                .ifPresent(next -> next.newMembers().forEach(each -> states.put(each.memberId(), waiting(each))));
+        deployment.ifPresent(next -> next.newMembers().forEach(each -> states.put(each.memberId(), waiting(each))));
         return states.values().stream()
                 .sorted(Comparator.comparing(MemberDetails::instance)
                         .thenComparingInt(state -> Objects.requireNonNullElse(state.thread, Integer.MAX_VALUE))

@@ -5,7 +5,7 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take 60 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
+ * The division of the heap. All shares together take 64 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
  * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
  * input.
  *
@@ -14,6 +14,7 @@ import java.util.List;
  * @param observers copies of the frames that observers get
  * @param coordinator streams groups, requests for their descriptions, and waiting versions
  * @param groups the monitor's groups, with their members, offsets and problems
+ * @param verdicts the results of the last diagnosis, which all readers get
  * @param store descriptions that are stored in memory, and the index of those in a directory or topic
  * @param telemetry metrics that clients have reported, and their recent history
  * @param admin requests to the admin port, and its caches
@@ -24,6 +25,7 @@ public record Heap(
         HeapShare observers,
         HeapShare coordinator,
         HeapShare groups,
+        HeapShare verdicts,
         HeapShare store,
         HeapShare telemetry,
         HeapShare admin) {
@@ -49,15 +51,17 @@ public record Heap(
                         "Descriptions and deployments of some groups may be delayed"),
                 new HeapShare(
                         "groups",
-                        (viewer ? 31 : 10) * percent,
+                        (viewer ? 28 : 10) * percent,
                         "Groups and members may be missing until their next heartbeat"),
+                new HeapShare(
+                        "verdicts", (viewer ? 8 : 4) * percent, "Some applications show nothing but their problems"),
                 new HeapShare("store", 6 * percent, "Descriptions of new groups are rejected"),
-                new HeapShare("telemetry", (viewer ? 13 : 4) * percent, "The metrics of some clients are missing"),
+                new HeapShare("telemetry", (viewer ? 12 : 4) * percent, "The metrics of some clients are missing"),
                 new HeapShare("admin", 6 * percent, "Large requests to the admin port get status 503"));
     }
 
     public List<HeapShare> shares() {
-        return List.of(connections, requests, observers, coordinator, groups, store, telemetry, admin);
+        return List.of(connections, requests, observers, coordinator, groups, verdicts, store, telemetry, admin);
     }
 
     /** Returns the effect and the fix for each share that has been full during the last minute. */

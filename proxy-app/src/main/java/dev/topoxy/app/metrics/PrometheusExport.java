@@ -1,6 +1,7 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -47,7 +48,7 @@ public final class PrometheusExport {
     /** Returns the values of one metric for a group, by the text of their other labels. */
     @FunctionalInterface
     private interface Values {
-        Map<String, Double> of(Applications cluster, String group);
+        Map<String, Double> of(Applications cluster, Verdict group);
     }
 
     /** A metric in the export. */
@@ -88,7 +89,7 @@ public final class PrometheusExport {
         LAG_NORMAL(
                 "lag_normal",
                 "1 while records wait for a reason that is normal for the application.",
-                (cluster, group) -> cluster.isLagNormal(group) ? Map.of("", 1.0) : Map.of()),
+                (cluster, group) -> group.isLagNormal() ? Map.of("", 1.0) : Map.of()),
         INPUT_RATE(
                 "input_records_per_second",
                 "Average rate at which the application commits the records of a topic.",
@@ -151,12 +152,11 @@ public final class PrometheusExport {
         STATUS(
                 "status",
                 "1 for the status of an application. Several proxies may export it.",
-                (cluster, group) -> Map.of(label("status", cluster.status(group)), 1.0)),
-        // After the status, so that no scrape has the status of such a group without this.
+                (cluster, group) -> Map.of(label("status", group.status()), 1.0)),
         ONLY_LISTED(
                 "only_listed",
                 "1 for a stopped group that a gateway without a store has found at the brokers, and has not seen use a proxy.",
-                (cluster, group) -> cluster.isOnlyListed(group) ? Map.of("", 1.0) : Map.of()),
+                (cluster, group) -> group.sight().isOnlyListed() ? Map.of("", 1.0) : Map.of()),
         PROXY_START(
                 "proxy_start_time_seconds",
                 "Time at which this proxy started, in seconds since 1970. The alert rules notice a restart by it.",
@@ -176,21 +176,21 @@ public final class PrometheusExport {
             return metric;
         }
 
-        private static Map<String, Double> lags(Applications cluster, String group) {
-            Values source = cluster.offsetsHere(group).partitions().isEmpty()
+        private static Map<String, Double> lags(Applications cluster, Verdict group) {
+            Values source = group.offsetsHere().partitions().isEmpty()
                     ? sum(ApplicationMetrics::lags, lag -> label("topic", lag.topic()), lag -> lag.records())
                     : byTopic(offsets -> offsets.lag().stream().asDoubleStream().findFirst());
             return source.of(cluster, group);
         }
 
         /** The proxy that answers for the first partition of a task exports its time. */
-        private static Map<String, Double> streamTimes(Applications cluster, String group) {
-            Set<TopicPartition> here = cluster.offsetsHere(group).partitions().stream()
+        private static Map<String, Double> streamTimes(Applications cluster, Verdict group) {
+            Set<TopicPartition> here = group.offsetsHere().partitions().stream()
                     .map(PartitionOffsets::name)
                     .collect(Collectors.toSet());
             Map<String, Double> values = new TreeMap<>();
             if (!here.isEmpty()) {
-                cluster.find(group).map(TaskTime::all).orElse(List.of()).stream()
+                TaskTime.all(group.application()).stream()
                         .filter(task -> here.contains(task.partitions().get(0)))
                         .forEach(task -> values.put(
                                 label("task", task.task()), task.time().toEpochMilli() / MILLIS_PER_SECOND));
@@ -198,18 +198,18 @@ public final class PrometheusExport {
             return values;
         }
 
-        private static Map<String, Double> activities(Applications cluster, String group) {
+        private static Map<String, Double> activities(Applications cluster, Verdict group) {
             Map<String, Double> values = new TreeMap<>();
-            cluster.activity(group).threads().stream()
+            group.application().activity().threads().stream()
                     .filter(ThreadActivity::connected)
                     .flatMap(thread -> thread.now().stream())
                     .forEach(span -> values.merge(label("activity", span.activity()), 1.0, Double::sum));
             return values;
         }
 
-        private static Map<String, Double> responseTimes(Applications cluster, String group) {
+        private static Map<String, Double> responseTimes(Applications cluster, Verdict group) {
             Map<String, Double> values = new TreeMap<>();
-            cluster.activity(group).brokers().stream()
+            group.application().activity().brokers().stream()
                     .filter(time -> time.responses() > 0)
                     .forEach(time -> values.put(
                             label("broker", String.valueOf(time.broker())),
@@ -217,8 +217,8 @@ public final class PrometheusExport {
             return values;
         }
 
-        private static Map<String, Double> problems(Applications cluster, String group) {
-            List<Kind> kinds = cluster.exportedProblems(group);
+        private static Map<String, Double> problems(Applications cluster, Verdict group) {
+            List<Kind> kinds = group.findings().exported();
             Map<String, Double> values = new TreeMap<>();
             for (Kind kind : kinds) {
                 Kind leading = kinds.get(0);
@@ -229,8 +229,8 @@ public final class PrometheusExport {
         }
 
         /** Alertmanager passes these texts on to chats as they are. */
-        private static Map<String, Double> explanations(Applications cluster, String group) {
-            List<Problem> problems = cluster.steadyProblems(group);
+        private static Map<String, Double> explanations(Applications cluster, Verdict group) {
+            List<Problem> problems = group.findings().steady();
             Map<Kind, Problem> byKind = new EnumMap<>(Kind.class);
             problems.stream()
                     .filter(problem ->
@@ -250,20 +250,14 @@ public final class PrometheusExport {
             return values;
         }
 
-        /** Returns the groups that may have values. A viewer knows the status of those whose clients it never sees. */
-        private Collection<String> groups(Applications cluster) {
-            if (this == STATUS || this == PROXY_START || this == ACTIVITY || this == BROKER_RESPONSE) {
-                return cluster.followedGroups();
-            }
-            Set<String> groups = new TreeSet<>(cluster.metrics().groupIdsForExport());
-            groups.addAll(cluster.groupsWithOffsets());
-            groups.addAll(cluster.groupsWithProblems());
-            return groups;
+        /** Returns whether only the proxies that always follow a group export this. */
+        private boolean needsFollowing() {
+            return this == STATUS || this == PROXY_START || this == ACTIVITY || this == BROKER_RESPONSE;
         }
 
         private static Values byTopic(Function<GroupOffsets, OptionalDouble> value) {
             return (cluster, group) -> {
-                GroupOffsets offsets = cluster.offsetsHere(group);
+                GroupOffsets offsets = group.offsetsHere();
                 Map<String, Double> values = new TreeMap<>();
                 offsets.partitions().stream()
                         .map(PartitionOffsets::topic)
@@ -278,7 +272,7 @@ public final class PrometheusExport {
         private static Values totals(Direction direction, ToLongFunction<ApplicationMetrics.Total> value) {
             return (cluster, group) -> {
                 Map<String, Double> values = new TreeMap<>();
-                for (ApplicationMetrics.Total total : cluster.metrics().totals(group)) {
+                for (ApplicationMetrics.Total total : cluster.metrics().totals(group.name())) {
                     if (total.direction() == direction) {
                         values.merge(
                                 label("topic", total.topic()) + label("node", total.node()),
@@ -303,7 +297,7 @@ public final class PrometheusExport {
             return (cluster, group) -> {
                 Map<String, Double> values = new TreeMap<>();
                 cluster.metrics()
-                        .receivedHere(group)
+                        .receivedHere(group.name())
                         .ifPresent(metrics -> items.apply(metrics)
                                 .forEach(item -> values.merge(labels.apply(item), value.applyAsDouble(item), merge)));
                 return values;
@@ -313,23 +307,40 @@ public final class PrometheusExport {
 
     /** Writes the metrics of all clusters. */
     public static void write(Collection<Applications> clusters, Optional<PageLinks> page, PrintWriter out) {
+        Map<Applications, Collection<Verdict>> verdicts = new LinkedHashMap<>();
+        clusters.forEach(cluster -> verdicts.put(cluster, exported(cluster)));
         for (Family family : Family.values()) {
             String type = family.metric.endsWith("_total") ? "counter" : "gauge";
             out.append("# HELP " + family.metric + " " + family.help + "\n");
             out.append("# TYPE " + family.metric + " " + type + "\n");
-            for (Applications cluster : clusters) {
+            verdicts.forEach((cluster, groups) -> {
                 String name = cluster.groups().cluster();
-                for (String group : family.groups(cluster)) {
+                for (Verdict group : groups) {
+                    if (family.needsFollowing() && !group.sight().isFollowed()) {
+                        continue;
+                    }
                     String link = page.filter(any -> family == Family.PROBLEM_INFO)
-                            .map(links -> label("url", links.to(name, group)))
+                            .map(links -> label("url", links.to(name, group.name())))
                             .orElse("");
-                    String series = family.metric + "{cluster=\"" + escaped(name) + '"' + label("group", group) + link;
+                    String series =
+                            family.metric + "{cluster=\"" + escaped(name) + '"' + label("group", group.name()) + link;
                     family.values
                             .of(cluster, group)
                             .forEach((labels, value) -> out.append(series + labels + "} " + value + "\n"));
                 }
-            }
+            });
         }
+    }
+
+    /** Returns the groups that may have values. All metrics of a group in one scrape come from the same verdict. */
+    private static Collection<Verdict> exported(Applications cluster) {
+        Map<String, Verdict> groups = new TreeMap<>();
+        cluster.diagnosed().stream()
+                .filter(group -> group.sight().isFollowed()
+                        || !group.offsetsHere().partitions().isEmpty())
+                .forEach(group -> groups.put(group.name(), group));
+        cluster.metrics().groupIdsForExport().forEach(name -> groups.computeIfAbsent(name, cluster::verdictOn));
+        return groups.values();
     }
 
     /** Returns a label that follows another one. */

@@ -62,6 +62,7 @@ final class MonitorServices implements AutoCloseable {
                 proxy.served() == ServedApplications.OWN,
                 heap.groups(),
                 heap.telemetry(),
+                heap.verdicts(),
                 telemetryMetrics);
         brokers = new AdminConnection(cluster, System::nanoTime);
         webhooks = new Webhooks(cluster, applications, heap.admin(), TaskRunner.SYSTEM);

@@ -106,6 +106,7 @@ class ApplicationApiTest {
         assertThat(shop.path("status").asText()).isEqualTo("critical");
         assertThat(shop.path("recordsInPerSecond").asDouble()).isEqualTo(2_700);
         assertThat(shop.path("lag").asLong()).isBetween(117_990L, 118_000L);
+        assertThat(shop.path("diagnosedAt").asText()).isEqualTo(ReportedMetrics.NOW.toString());
         assertThat(shop.path("lagHistory")).hasSize(60);
         assertThat(shop.at("/tasks/total").asInt()).isEqualTo(6);
         assertThat(shop.at("/problems/0/kind").asText()).isEqualTo("instance_failed");
@@ -116,6 +117,7 @@ class ApplicationApiTest {
 
     @Test
     void members_of_a_new_version_are_shown_while_they_wait() throws Exception {
+        model.diagnose();
         deployment = new Deployment(
                 "shop",
                 Deployment.State.WAITING,
@@ -130,6 +132,9 @@ class ApplicationApiTest {
                 Optional.empty(),
                 List.of(new Consequence(Consequence.Severity.LOSS, "Store counts starts empty", "It was renamed.")),
                 Optional.empty());
+        assertThat(json(APPLICATIONS + "/shop").at("/deployment/state").asText())
+                .as("before the next diagnosis")
+                .isEqualTo("waiting");
         model.diagnose();
         JsonNode shop = json(APPLICATIONS + "/shop");
         assertThat(shop.at("/problems/0/text").asText()).isEqualTo("It starts when shop-0 has left.");
@@ -142,6 +147,7 @@ class ApplicationApiTest {
     @Test
     void a_store_is_completely_restored_only_when_no_records_are_left() throws Exception {
         tables.loading(997, 1_000, ReportedMetrics.NOW);
+        model.diagnose();
         assertThat(json(APPLICATIONS + "/shop").findValue("progress").asDouble())
                 .isEqualTo(0.99);
     }
@@ -149,6 +155,7 @@ class ApplicationApiTest {
     @Test
     void two_records_per_minute_are_not_zero() throws Exception {
         metrics.consume(minutesAgo -> 2 / 60.0);
+        model.diagnose();
         assertThat(json(APPLICATIONS + "/shop").path("recordsInPerSecond").asDouble())
                 .isEqualTo(0.033);
     }
@@ -162,11 +169,13 @@ class ApplicationApiTest {
                 Optional.empty(),
                 OptionalDouble.empty(),
                 thread.secondsSincePoll()));
+        model.diagnose();
         assertThat(json(APPLICATIONS + "/shop").at("/instances/seen").asInt()).isEqualTo(2);
     }
 
     @Test
     void the_history_has_null_for_unknown_values() throws Exception {
+        model.diagnose();
         JsonNode history = json(APPLICATIONS + "/shop/history?minutes=2");
         assertThat(history.path("in")).hasSize(12);
         assertThat(json(APPLICATIONS + "/shop/history").at("/latencyMs/0").isNull())
@@ -225,6 +234,7 @@ class ApplicationApiTest {
                     .isEqualTo("healthy");
             assertThat(shop.next("application").path("lag").asLong()).isEqualTo(600);
             metrics.lag(minutesAgo -> 1_200);
+            model.diagnose();
             JsonNode changed = shop.next("application");
             while (changed.path("lag").asLong() != 1_200) {
                 changed = shop.next("application");
@@ -241,6 +251,7 @@ class ApplicationApiTest {
 
     @Test
     void connections_for_events_are_limited_and_release_their_memory() throws Exception {
+        model.diagnose();
         List<Events> open = new ArrayList<>();
         String status;
         do {

@@ -9,6 +9,8 @@ import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.json.Records;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.monitor.Verdict;
+import dev.topoxy.filters.monitor.judge.diagnosis.UnknownStatus;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Norm;
 import dev.topoxy.filters.monitor.model.application.Norms;
@@ -124,7 +126,10 @@ class ExplainCommandTest extends AbstractApiTest {
                 .build();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-        Records.write(ApplicationDetails.of(model.applications(), orders, now, List.of()), written);
+        Records.write(
+                ApplicationDetails.of(
+                        model.applications(), Verdict.unknown(orders, UnknownStatus.reason(orders)), now, List.of()),
+                written);
 
         JsonNode response = MAPPER.readTree(written.toByteArray());
         assertThat(response.path("status").asText()).isEqualTo("unknown");

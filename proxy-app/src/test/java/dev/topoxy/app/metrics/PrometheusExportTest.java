@@ -43,7 +43,7 @@ class PrometheusExportTest {
     @Test
     void causes_are_exported_with_their_fix_and_link_and_the_application_with_its_status() {
         List<String> export = TroubledShop.export(TroubledShop.cluster());
-        Problem leading = TroubledShop.cluster().problems("shop").get(0);
+        Problem leading = TroubledShop.cluster().verdictOn("shop").problems().get(0);
 
         assertThat(export)
                 .contains("topoxy_application_status{cluster=\"main\",group=\"shop\",status=\"critical\"} 1.0");

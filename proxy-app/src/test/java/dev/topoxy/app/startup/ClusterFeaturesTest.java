@@ -1,6 +1,7 @@
 package dev.topoxy.app.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.config.ClusterConfig;
 import dev.topoxy.app.config.ConfigLoader;
@@ -11,14 +12,18 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.model.application.MemberHistory;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -69,9 +74,11 @@ class ClusterFeaturesTest {
 
                 join(cluster.relaySettings(off).features());
 
-                assertThat(cluster.applications().orElseThrow().list())
-                        .extracting(Applications.Entry::name)
-                        .containsExactly("shop");
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThat(
+                                        cluster.applications().orElseThrow().list())
+                                .extracting(Verdict::name)
+                                .containsExactly("shop"));
             }
         }
     }
@@ -148,7 +155,15 @@ class ClusterFeaturesTest {
                         .setMemberId("member"));
     }
 
+    /** Returns the history that the next diagnosis finds. */
     private static MemberHistory memberHistory(ClusterFeatures cluster) {
-        return cluster.applications().orElseThrow().find("shop").orElseThrow().memberHistory();
+        Applications applications = cluster.applications().orElseThrow();
+        Optional<Instant> last = applications.verdictOn("shop").diagnosedAt();
+        return await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> applications.verdictOn("shop"),
+                        verdict -> !verdict.diagnosedAt().equals(last))
+                .application()
+                .memberHistory();
     }
 }

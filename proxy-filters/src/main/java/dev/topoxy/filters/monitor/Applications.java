@@ -2,35 +2,41 @@ package dev.topoxy.filters.monitor;
 
 import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
-import dev.topoxy.filters.monitor.judge.risk.Risk;
-import dev.topoxy.filters.monitor.judge.risk.RiskReport;
 import dev.topoxy.filters.monitor.model.application.Application;
-import dev.topoxy.filters.monitor.model.application.GroupOffsets;
-import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.filters.monitor.report.timeline.ApplicationTimeline;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What one reader may see of the applications of a cluster. A hidden application seems not to exist, and a view can only
- * be narrowed. Thread-safe; methods do not block unless they say so.
+ * What one reader may see of the applications of a cluster: the verdicts of the last diagnosis, and the coordinator's
+ * groups as they are now. A hidden application seems not to exist, and a view can only be narrowed. Thread-safe; methods
+ * do not block unless they say so.
  */
-public interface Applications {
+public final class Applications {
 
     /** Why nothing is known about the state of applications that are not {@linkplain #isMonitored monitored}. */
-    String MONITORING_OFF = "Monitoring is off. For lag and problems, set monitor.applications to true.";
+    public static final String MONITORING_OFF =
+            "Monitoring is off. For lag and problems, set monitor.applications to true.";
+
+    private static final String NOT_SEEN =
+            "No member is known to run. One that has just started appears within seconds.";
+
+    private static final Comparator<Verdict> MOST_URGENT_FIRST = Comparator.comparing(Verdict::status)
+            .thenComparing(verdict -> Urgency.of(verdict.problems()))
+            .thenComparing(Verdict::name);
 
     /** How an application is doing, most urgent first. */
-    enum Status {
+    public enum Status {
         CRITICAL,
         WARNING,
         RESTORING,
@@ -39,122 +45,163 @@ public interface Applications {
         HEALTHY
     }
 
-    /** An application in a list. */
-    record Entry(String name, Status status) {}
+    /** Also knows which applications this view shows. */
+    private final GroupCatalog groups;
 
-    /** Returns false if only topologies and deployments are known. */
-    boolean isMonitored();
+    private final LiveMetrics metrics;
+    private final Optional<Diagnostician> diagnosis;
+    private final Optional<Verdicts> verdicts;
+    private final DescriptionSizes sizes;
+    private final InstantSource clock;
 
-    /** Returns a view of those of these applications whose name matches. */
-    Applications restrictedTo(Predicate<String> names);
-
-    /** Returns the stored descriptions of these applications. */
-    GroupCatalog groups();
-
-    DescriptionSizes sizes();
-
-    /** Returns the metrics that their clients report. */
-    LiveMetrics metrics();
-
-    /** Returns the shortest known time for which an input of an application keeps its records. */
-    Optional<Duration> inputRetention(Application application);
-
-    /** Returns the latest clients that brokers have kept out, unless this view is restricted to some applications. */
-    List<RejectedClient> rejectedClients();
-
-    /** Asks for the applications of other proxies, which a sidecar only reads while someone looks. */
-    void demandAll();
-
-    /** Like {@link #demandAll}, for one application. */
-    void demand(String name);
-
-    /** Returns why applications of other proxies may be missing. */
-    Optional<String> whyIncomplete();
-
-    /** Returns why the instances of an application at other proxies may be missing. */
-    Optional<String> whyIncomplete(String name);
-
-    /** Returns why discovered applications may be missing, each with its fix. Empty while discovery is off. */
-    List<String> discoveryGaps();
-
-    /** Returns all applications, most urgent first. */
-    List<Entry> list();
-
-    /** Returns an application, if it is known. */
-    Optional<Application> find(String name);
-
-    /** Returns what an application is. Empty if it has neither members nor offsets nor any trace of Kafka Streams. */
-    Optional<GroupKind> kind(Application application);
-
-    default Status status(Application application) {
-        return status(application.name());
+    Applications(GroupCatalog groups, LiveMetrics metrics, Optional<Diagnostician> diagnosis, InstantSource clock) {
+        this.groups = groups;
+        this.metrics = metrics;
+        this.diagnosis = diagnosis;
+        this.clock = clock;
+        verdicts = diagnosis.map(Diagnostician::verdicts);
+        sizes = new DescriptionSizes(groups);
     }
 
-    Status status(String name);
+    /** Returns a view for a cluster whose monitor is off. */
+    public static Applications unmonitored(GroupCatalog groups, InstantSource clock) {
+        return new Applications(groups, LiveMetrics.NONE, Optional.empty(), clock);
+    }
 
-    /** Returns why the status of an application is unknown, as sentences for the user. */
-    String whyUnknown(Application application);
+    /** Returns a view of those of these applications whose name matches. */
+    public Applications restrictedTo(Predicate<String> names) {
+        return new Applications(groups.restrictedTo(names), RestrictedMetrics.of(metrics, names), diagnosis, clock);
+    }
 
-    /** Returns whether an application has stopped. This proxy cannot tell while it may have missed members. */
-    boolean isStopped(Application application);
+    /** Returns false if only topologies and deployments are known. */
+    public boolean isMonitored() {
+        return diagnosis.isPresent();
+    }
 
-    /** Returns the problems of an application, the leading one first. They name no hidden application. */
-    List<Problem> problems(String name);
+    /** Returns the stored descriptions and the deployments of these applications. */
+    public GroupCatalog groups() {
+        return groups;
+    }
 
-    /** Returns the problems of the brokers or of Topoxy that lead in several of these applications. */
-    List<SharedProblem> sharedProblems();
+    public DescriptionSizes sizes() {
+        return sizes;
+    }
 
-    /** Returns what the threads of an application have done up to its last diagnosis. */
-    GroupActivity activity(String name);
-
-    /** Returns the problems that the operator has declared normal. They do not count for the status or for metrics. */
-    List<Problem> ignoredProblems(String name);
-
-    /** Returns whether the records that this proxy answers for wait for a reason that is normal for the application. */
-    boolean isLagNormal(String name);
-
-    /** Returns the risks of an application. They do not change its status. */
-    RiskReport risks(Application application);
-
-    /** Returns the risks that the operator has declared normal. */
-    List<Risk> ignoredRisks(Application application);
-
-    /** Like {@link #problems}, with texts that only change every few minutes. */
-    List<Problem> steadyProblems(String name);
+    /** Returns the metrics that their clients report. */
+    public LiveMetrics metrics() {
+        return metrics;
+    }
 
     /** Returns how the diagnosis itself is doing, or empty while monitoring is off. */
-    Optional<DiagnosisHealth> diagnosisHealth();
+    public Optional<DiagnosisHealth> diagnosisHealth() {
+        return diagnosis.map(Diagnostician::health);
+    }
 
     /** Returns when this process began to diagnose the cluster. */
-    Instant startedAt();
+    public Instant startedAt() {
+        return diagnosis.map(Diagnostician::startedAt).orElseGet(clock::instant);
+    }
 
-    /** Returns the groups that are diagnosed, without those that a sidecar only knows while someone looks. */
-    List<String> followedGroups();
+    /** Returns all applications, most urgent first. */
+    public List<Verdict> list() {
+        return Stream.concat(verdicts.stream().flatMap(Verdicts::names), groups.allIds().stream())
+                .distinct()
+                .flatMap(name -> find(name).stream())
+                .sorted(MOST_URGENT_FIRST)
+                .toList();
+    }
 
-    /** Returns whether one of the {@link #problems} was already reported before this proxy started, as far as its store tells. */
-    boolean wasReportedBefore(String name, Problem problem);
+    /** Returns an application, if it is known. A deleted one exists as long as its description is stored. */
+    public Optional<Verdict> find(String name) {
+        if (verdicts.filter(all -> all.isGone(name)).isPresent()
+                && groups.summary(name).isEmpty()) {
+            return Optional.empty();
+        }
+        return lastVerdict(name).or(() -> groups.group(name).map(group -> verdictOn(name)));
+    }
 
-    /** Returns the kinds of {@link #problems}, and those that metrics show for longer so that alerts can fire. */
-    List<Kind> exportedProblems(String name);
+    /** Like {@link #find}, but any other name gets the status "unknown". */
+    public Verdict verdictOn(String name) {
+        return lastVerdict(name)
+                .orElseGet(() -> Verdict.unknown(Application.blank(name, clock.instant()), whyNoVerdict()));
+    }
 
-    /** Returns whether only the brokers' list names an application. It may never have used a proxy, so it must page nobody. */
-    boolean isOnlyListed(String name);
+    private String whyNoVerdict() {
+        return diagnosisHealth()
+                .map(health -> health.whyOverdue().or(this::whyIncomplete).orElse(NOT_SEEN))
+                .orElse(MONITORING_OFF);
+    }
 
-    /** Returns the number of reported problems of each kind that occurs, without applications that are {@linkplain #isOnlyListed only listed}. */
-    Map<Kind, Integer> problemCounts();
+    /** Returns the verdicts of the last diagnosis, including those on applications that have just been deleted. */
+    public List<Verdict> diagnosed() {
+        return verdicts.stream()
+                .flatMap(Verdicts::names)
+                .flatMap(name -> lastVerdict(name).stream())
+                .toList();
+    }
 
-    /** Returns the groups in which this proxy may answer for partitions. */
-    List<String> groupsWithOffsets();
+    /** Returns what this view may show of the last verdict on an application. */
+    private Optional<Verdict> lastVerdict(String name) {
+        return verdicts.flatMap(all -> all.find(name))
+                .filter(verdict -> groups.shows(verdict.name()))
+                .map(verdict -> groups.isRestricted() ? verdict.restrictedTo(groups::shows) : verdict);
+    }
 
-    /** Returns the groups that may have problems, without those that a sidecar only knows while someone looks. */
-    List<String> groupsWithProblems();
-
-    /** Returns the partitions of a group that this proxy answers for. No other proxy counts them. */
-    GroupOffsets offsetsHere(String name);
+    /** Returns the number of exported problems of each kind that occurs, without applications that must page nobody. */
+    public Map<Kind, Integer> problemCounts() {
+        return diagnosed().stream()
+                .filter(verdict -> !verdict.sight().isOnlyListed())
+                .flatMap(verdict -> verdict.findings().exported().stream())
+                .collect(Collectors.toMap(kind -> kind, kind -> 1, Integer::sum));
+    }
 
     /** Returns the timeline of an application, which may outlive all else that is known about it. May block. */
-    Optional<ApplicationTimeline> timeline(String name);
+    public Optional<ApplicationTimeline> timeline(String name) {
+        if (!groups.shows(name)) {
+            return Optional.empty();
+        }
+        Verdict verdict = verdicts.flatMap(all -> all.find(name)).orElseGet(() -> verdictOn(name));
+        return diagnosis
+                .map(running -> running.timelines().of(verdict.application(), verdict.problems(), groups))
+                .filter(found ->
+                        !found.timeline().events().isEmpty() || find(name).isPresent());
+    }
 
-    /** Returns why the clients of an application report no metrics, or empty if they do. */
-    Optional<String> whyNoMetrics(Application application);
+    /** Asks for the applications of other proxies, which a sidecar only reads while someone looks. */
+    public void demandAll() {
+        diagnosis.ifPresent(running -> running.fleet().demandAll());
+    }
+
+    /** Like {@link #demandAll}, for one application. */
+    public void demand(String name) {
+        if (!groups.shows(name)) {
+            demandAll();
+        } else if (!verdictOn(name).sight().isFollowed()) {
+            diagnosis.ifPresent(running -> running.fleet().demand(name));
+        }
+    }
+
+    /** Returns why applications of other proxies may be missing. */
+    public Optional<String> whyIncomplete() {
+        return overview().whyIncomplete();
+    }
+
+    /** Returns why the instances of an application at other proxies may be missing. */
+    public Optional<String> whyIncomplete(String name) {
+        return lastVerdict(name).map(verdict -> verdict.sight().whyIncomplete()).orElseGet(this::whyIncomplete);
+    }
+
+    /** Returns why discovered applications may be missing, each with its fix. Empty while discovery is off. */
+    public List<String> discoveryGaps() {
+        return overview().discoveryGaps();
+    }
+
+    /** Returns the latest clients that brokers have kept out, unless this view is restricted to some applications. */
+    public List<RejectedClient> rejectedClients() {
+        return groups.isRestricted() ? List.of() : overview().rejectedClients();
+    }
+
+    private Verdicts.Overview overview() {
+        return verdicts.map(Verdicts::overview).orElse(Verdicts.Overview.NONE);
+    }
 }

@@ -7,7 +7,6 @@ import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.support.FeatureLoggers;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,7 +25,6 @@ public final class DiagnosisHealth {
     private final LongAdder failures = new LongAdder();
     private volatile Duration duration = Duration.ZERO;
     private volatile long completedNanos;
-    private volatile Set<String> failed = Set.of();
 
     DiagnosisHealth(String cluster, LongSupplier nanoTime) {
         this.cluster = cluster;
@@ -50,7 +48,7 @@ public final class DiagnosisHealth {
         }
     }
 
-    /** Applies rules to one application, on any thread. If they throw, logs and counts that, and returns empty. */
+    /** Applies rules to one application. If they throw, logs and counts that, and returns empty. */
     <T> Optional<T> attempt(String application, Supplier<T> rules) {
         try {
             return Optional.of(rules.get());
@@ -70,22 +68,18 @@ public final class DiagnosisHealth {
                 failure);
     }
 
-    /** Records that all applications have a new verdict, except those whose diagnosis has failed. */
-    void completed(Set<String> failedApplications) {
-        failed = failedApplications;
+    /** Records that all applications have a new verdict. */
+    void completed() {
         completedNanos = nanoTime.getAsLong();
     }
 
-    /** Returns why the last verdict on an application no longer counts, as sentences for the user. */
-    Optional<String> whyNoVerdict(String application) {
+    /** Returns why the last verdicts no longer count, as sentences for the user. */
+    Optional<String> whyOverdue() {
         if (Patience.VERDICT.isOverAfter(age())) {
             return Optional.of("Topoxy has not completed a diagnosis for " + HumanReadable.duration(age())
                     + ", so what it shows may be out of date. Check its log, and restart it if this lasts.");
         }
-        return failed.contains(application)
-                ? Optional.of("Topoxy's diagnosis of this application has failed, so what it shows may be out of date."
-                        + " Look for an exception in Topoxy's log.")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /** Returns how long the last tick took. */

@@ -6,6 +6,7 @@ import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.filters.monitor.judge.diagnosis.Lineage;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.ProblemTracker;
+import dev.topoxy.filters.monitor.judge.diagnosis.UnknownStatus;
 import dev.topoxy.filters.monitor.judge.risk.RiskChecks;
 import dev.topoxy.filters.monitor.judge.risk.RiskReport;
 import dev.topoxy.filters.monitor.model.application.Application;
@@ -15,11 +16,10 @@ import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +27,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Applies the rules to all applications of a cluster, and keeps their problems and timelines. One thread at a time
- * diagnoses, while others read.
+ * Applies the rules to all applications of a cluster, and publishes a {@link Verdict} on each. One thread at a time
+ * diagnoses.
  */
 final class Diagnostician {
+
+    private static final String FAILED =
+            "Topoxy's diagnosis of this application has failed, so what it shows may be out of date."
+                    + " Look for an exception in Topoxy's log.";
+
+    private static final String AWAITED =
+            "Topoxy has just started, and is reading what it knew about this application.";
 
     private final Snapshots snapshots;
     private final Fleet fleet;
@@ -41,6 +48,8 @@ final class Diagnostician {
     private final SteadyTexts texts;
     private final Instant startedAt;
     private final DiagnosisHealth health;
+    private final Verdicts verdicts;
+    private final InstantSource clock;
 
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
@@ -54,6 +63,7 @@ final class Diagnostician {
             Optional<RiskChecks> risks,
             Checkpoints checkpoints,
             HeapShare share,
+            HeapShare verdictsShare,
             TaskRunner runner) {
         this.snapshots = snapshots;
         this.risks = risks;
@@ -64,33 +74,38 @@ final class Diagnostician {
         problems = new ProblemTracker(cluster, share, runner.clock()::nanoTime);
         timelines = new TimelineRecorder(share, runner);
         texts = new SteadyTexts(share, runner.clock()::nanoTime);
-        startedAt = runner.clock().instant();
+        clock = runner.clock();
+        startedAt = clock.instant();
         health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
+        verdicts = new Verdicts(verdictsShare, health);
         versionUpdates = runner.newQueue("versions-" + cluster);
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
+        offsets.sendToOlderProxies(name -> verdicts.find(name).map(Verdict::offsetsHere));
+    }
+
+    /** Returns a view of all applications. It must be replaced together with the sources of the snapshots. */
+    Applications newView() {
+        verdicts.replace(snapshots.overview());
+        return new Applications(
+                snapshots.sources().catalog(), snapshots.sources().metrics(), Optional.of(this), clock);
+    }
+
+    Verdicts verdicts() {
+        return verdicts;
+    }
+
+    Fleet fleet() {
+        return fleet;
     }
 
     ProblemTracker problems() {
         return problems;
     }
 
-    RiskReport risks(Application application) {
-        if (offsets.isOnlyListed(application.name())) {
-            return RiskReport.ONLY_LISTED;
-        }
-        return risks.map(checks -> health.attempt(application.name(), () -> checks.report(application))
-                        .orElse(RiskReport.FAILED))
-                .orElse(RiskReport.NONE);
-    }
-
     DiagnosisHealth health() {
         return health;
-    }
-
-    SteadyTexts texts() {
-        return texts;
     }
 
     Instant startedAt() {
@@ -101,42 +116,39 @@ final class Diagnostician {
         return timelines;
     }
 
-    /** Notes that the process runs, so that a pause can be noticed, and diagnoses. Called once per {@link Application#INTERVAL}. */
-    void tick() {
-        fleet.groups().pauses().tick();
-        diagnoseAll();
-    }
-
-    /** Looks for problems in all applications. May block to read descriptions. */
+    /** Replaces the verdicts on all applications. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
         ApplicationSources sources = snapshots.sources();
         if (versionUpdates.isIdle() && sources.versions().needsUpdate()) {
             versionUpdates.execute(sources.versions()::update);
         }
+        // Taken first and published last, so that a list is never called complete before it is.
+        Verdicts.Overview overview = snapshots.overview();
         checkpoints.restore(snapshots.observedNames());
         Set<String> troubled = problems.applications().stream()
                 .filter(name -> !problems.reported(name).isEmpty())
                 .collect(Collectors.toSet());
-        snapshots.alsoList(troubled);
         offsets.recall(sources.catalog(), checkpoints, snapshots::observedNames, troubled);
         Set<String> names = names();
-        names.removeIf(checkpoints::isAwaited);
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
 
-        Set<String> working = new HashSet<>();
-        Set<String> failed = new HashSet<>();
         for (String name : names) {
-            Optional<Boolean> works = health.attempt(name, () -> diagnose(name, lineage));
-            if (works.isEmpty()) {
-                failed.add(name);
-            } else if (works.get()) {
-                working.add(name);
+            if (checkpoints.isAwaited(name)) {
+                verdicts.put(withoutDiagnosis(name, AWAITED), true);
+            } else {
+                health.attempt(name, () -> diagnose(name, lineage))
+                        .ifPresentOrElse(
+                                verdict -> verdicts.put(
+                                        verdict,
+                                        !verdict.problems().isEmpty() || snapshots.exists(verdict.application())),
+                                () -> verdicts.put(withoutDiagnosis(name, FAILED), true));
             }
         }
+        verdicts.retain(names, snapshots::isDeleted);
+        verdicts.replace(overview);
         offsets.askBrokers();
         risks.ifPresent(RiskChecks::askBrokers);
-        problems.working(working);
-        health.completed(failed);
+        health.completed();
         timelines.save();
         checkpoints.save(names);
     }
@@ -147,8 +159,8 @@ final class Diagnostician {
         return names;
     }
 
-    /** Updates the problems and the timeline of an application, and returns whether it evidently works. */
-    private boolean diagnose(String name, Lineage lineage) {
+    /** Updates the problems and the timeline of an application, and returns the verdict. */
+    private Verdict diagnose(String name, Lineage lineage) {
         Application application = snapshots.advance(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, snapshots.knowsMembers(name)));
         found.addAll(Diagnosis.ofShorterChangelogs(
@@ -169,7 +181,14 @@ final class Diagnostician {
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
         fleet.groups().restoring(name, restoring);
 
-        return problems.evidentlyWorks(application) && !fleet.awaitsFirstSummaries();
+        return new Verdict(
+                application,
+                Optional.of(application.time()),
+                doubt(application),
+                true,
+                snapshots.knowsMembers(name) && Diagnosis.isStopped(application),
+                findings(application),
+                snapshots.sight(application, startedAt));
     }
 
     /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
@@ -181,8 +200,53 @@ final class Diagnostician {
         }
     }
 
-    Optional<Duration> inputRetention(Application application) {
-        return risks.flatMap(checks -> checks.inputRetention(application));
+    /** Returns the last verdict on an application, if there is one, with the reason why it does not count. */
+    private Verdict withoutDiagnosis(String name, String reason) {
+        return verdicts.find(name).map(last -> last.outdated(reason)).orElseGet(() -> {
+            Application blank = Application.blank(name, clock.instant());
+            Verdict.Sight sight = snapshots.sight(blank, startedAt).withoutFigures(reason);
+            return new Verdict(
+                    blank, Optional.empty(), Optional.of(reason), false, false, Verdict.Findings.NONE, sight);
+        });
+    }
+
+    /** Returns why an application is not known to work. A full share may have lost the evidence of a problem. */
+    private Optional<String> doubt(Application application) {
+        Optional<String> shortage = snapshots.shortage().or(() -> snapshots.whyMembersUnknown(application.name()));
+        if (shortage.isPresent()) {
+            return shortage;
+        }
+        if (fleet.awaitsFirstSummaries()) {
+            return fleet.whyMembersAreMissing(application.name())
+                    .or(() -> Optional.of(UnknownStatus.reason(application)));
+        }
+        return problems.evidentlyWorks(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
+    }
+
+    private Verdict.Findings findings(Application application) {
+        String name = application.name();
+        List<Problem> reported = problems.reported(name);
+        return new Verdict.Findings(
+                reported,
+                problems.ignored(name),
+                reported.stream()
+                        .flatMap(problem -> texts.of(name, problem).stream())
+                        .toList(),
+                reported.stream()
+                        .filter(problem -> problems.wasReportedBefore(name, problem))
+                        .toList(),
+                problems.exported(name),
+                risks(application),
+                risks.flatMap(checks -> checks.inputRetention(application)));
+    }
+
+    private RiskReport risks(Application application) {
+        if (offsets.isOnlyListed(application.name())) {
+            return RiskReport.ONLY_LISTED;
+        }
+        return risks.map(checks -> health.attempt(application.name(), () -> checks.report(application))
+                        .orElse(RiskReport.FAILED))
+                .orElse(RiskReport.NONE);
     }
 
     /** Stores the checkpoints, and the latest events of all timelines. Blocks for a few seconds. */
@@ -192,7 +256,7 @@ final class Diagnostician {
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
-                        snapshots.of(name),
+                        snapshots.advance(name),
                         problems.reported(name),
                         snapshots.sources().catalog()));
     }

@@ -5,6 +5,7 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.Rebalance.Cause;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.MemberHistory;
+import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,11 +23,39 @@ final class MissingMetrics {
     private MissingMetrics() {}
 
     /**
-     * Returns the reason, for a cluster whose clients are asked for metrics.
+     * Returns the reason, or empty if they do report metrics.
      *
-     * @param firstSeen time when this proxy first saw the group
+     * @param start time when this proxy started
      */
-    static String reason(Application application, Optional<Instant> firstSeen, HeapShare telemetryShare) {
+    static Optional<String> reason(
+            Application application,
+            LiveMetrics metrics,
+            Instant start,
+            HeapShare groupsShare,
+            HeapShare telemetryShare) {
+        if (application.reported().isPresent()) {
+            return Optional.empty();
+        }
+        if (application.discovered().isPresent()) {
+            return Optional.of("The application does not connect through Topoxy.");
+        }
+        Optional<String> shortage = telemetryShare.shortage().or(groupsShare::shortage);
+        if (shortage.isPresent() && metrics != LiveMetrics.NONE) {
+            return shortage;
+        }
+        if (application.membership().members().isEmpty()) {
+            return groupsShare.shortage().or(() -> Optional.of("No instance sends heartbeats through this proxy."));
+        }
+        if (metrics == LiveMetrics.NONE) {
+            return Optional.of("Topoxy does not request metrics from the clients of this cluster.");
+        }
+        if (metrics.history(application.name()).isPresent()) {
+            return Optional.of("The clients have stopped reporting metrics.");
+        }
+        return Optional.of(whyNeverReported(application, start, telemetryShare));
+    }
+
+    private static String whyNeverReported(Application application, Instant start, HeapShare telemetryShare) {
         if (!application.hasLiveMembers()) {
             return "The instances have stopped sending heartbeats and metrics.";
         }
@@ -39,8 +68,7 @@ final class MissingMetrics {
                         .filter(rebalance -> rebalance.cause() == Cause.JOINED)
                         .map(Rebalance::time),
                 application.memberHistory().runs().stream().map(MemberHistory.Run::start));
-        if (Stream.concat(joined, firstSeen.stream())
-                .anyMatch(application.time().minus(FIRST_METRICS)::isBefore)) {
+        if (Stream.concat(joined, Stream.of(start)).anyMatch(application.time().minus(FIRST_METRICS)::isBefore)) {
             return "The first metrics arrive about 20 s after the start.";
         }
         return "Only Java clients from 3.7 report metrics, unless they have `enable.metrics.push=false` or the brokers"

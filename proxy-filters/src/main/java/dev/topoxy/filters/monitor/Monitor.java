@@ -69,6 +69,7 @@ public final class Monitor implements Feature, AutoCloseable {
     private final Feature observers;
     private final Snapshots snapshots;
     private final Diagnostician diagnostician;
+    private final TaskQueue signsOfLife;
     private final TaskQueue diagnoses;
     private final TaskQueue brokerChecks;
 
@@ -124,7 +125,7 @@ public final class Monitor implements Feature, AutoCloseable {
                 fleet,
                 seen,
                 waits,
-                new ClusterOffsets(offsets, fleet, seen, setup.mode(), share, clock),
+                new ClusterOffsets(offsets, fleet, setup.mode(), share, clock),
                 share,
                 setup.telemetryShare(),
                 clock);
@@ -135,18 +136,22 @@ public final class Monitor implements Feature, AutoCloseable {
                 ? Optional.of(new RiskChecks(setup.cluster(), setup.mode(), fleet, queries, clients::of, share, runner))
                 : Optional.empty();
         snapshots.offsets().ledgers().keepIn(checkpoints);
-        diagnostician = new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, runner);
+        diagnostician =
+                new Diagnostician(setup.cluster(), snapshots, risks, checkpoints, share, setup.verdictsShare(), runner);
+        // A queue of its own, so that a slow diagnosis does not look like a paused process.
+        signsOfLife = runner.newQueue("alive-" + setup.cluster());
+        signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(
                 () -> Application.INTERVAL,
                 () -> diagnostician.health().measure(() -> {
                     waits.sample();
-                    diagnostician.tick();
+                    diagnostician.diagnoseAll();
                 }));
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
         brokerChecks.repeat(() -> Application.INTERVAL, () -> {
             // An application that has died of an outage no longer asks which brokers run.
-            if (diagnostician.problems().counts(any -> true).containsKey(Kind.BROKER_UNAVAILABLE)) {
+            if (diagnostician.verdicts().hasProblem(Kind.BROKER_UNAVAILABLE)) {
                 waits.lookForReturn(queries);
             }
         });
@@ -248,7 +253,7 @@ public final class Monitor implements Feature, AutoCloseable {
 
     /** Returns the applications that readers may see, until the next change of settings. */
     public Applications newView() {
-        Applications all = new MonitoredApplications(snapshots, diagnostician, setup.telemetryShare());
+        Applications all = diagnostician.newView();
         return setup.ownApplicationsOnly() ? all.restrictedTo(own::contains) : all;
     }
 
@@ -293,6 +298,7 @@ public final class Monitor implements Feature, AutoCloseable {
     public void close() {
         diagnoses.close();
         brokerChecks.close();
+        signsOfLife.close();
         diagnostician.health().guard(diagnostician::close);
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();

@@ -12,6 +12,7 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
  * @param ownApplicationsOnly whether readers only see the applications whose clients use this proxy
  * @param groupsShare holds groups, members, offsets and problems
  * @param telemetryShare holds the metrics that clients report
+ * @param verdictsShare holds the results of the last diagnosis
  */
 public record MonitorSetup(
         String cluster,
@@ -20,5 +21,6 @@ public record MonitorSetup(
         boolean ownApplicationsOnly,
         HeapShare groupsShare,
         HeapShare telemetryShare,
+        HeapShare verdictsShare,
 
         TelemetryListener telemetryListener) {}

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +19,14 @@ public record SharedProblem(Problem.Kind kind, String title, Instant since, List
 
     public SharedProblem {
         applications = List.copyOf(applications);
+    }
+
+    /** Returns the problems that lead in several of these verdicts. */
+    public static List<SharedProblem> in(List<Verdict> verdicts) {
+        SortedMap<String, Problem> leading = new TreeMap<>();
+        verdicts.forEach(
+                each -> each.problems().stream().findFirst().ifPresent(first -> leading.put(each.name(), first)));
+        return among(leading);
     }
 
     /** Returns what the leading problems of applications have in common, most urgent first. The title names the brokers. */

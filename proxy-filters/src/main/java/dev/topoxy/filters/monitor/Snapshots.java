@@ -16,25 +16,20 @@ import dev.topoxy.filters.monitor.model.application.TrafficSource;
 import dev.topoxy.filters.monitor.model.application.WaitSource;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.filters.monitor.model.restore.ChangelogReader;
-import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.telemetry.MetricsHistory;
-import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.support.ModelClock;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * Knows which applications exist, and collects the facts about one in an {@link Application}. They come from the proxies,
- * or from the brokers if it was discovered. Thread-safe, but only the diagnosis may {@link #advance}.
+ * or from the brokers if it was discovered. Only the diagnosis uses it, while another thread may replace its sources.
  */
 final class Snapshots {
 
@@ -47,9 +42,9 @@ final class Snapshots {
     private final SiblingGroups siblings;
     private final ActivityLog activity;
     private final HeapShare share;
+    private final HeapShare telemetryShare;
     private final ModelClock clock;
     private volatile ApplicationSources sources;
-    private volatile Set<String> alsoListed = Set.of();
 
     Snapshots(
             ApplicationSources sources,
@@ -66,6 +61,7 @@ final class Snapshots {
         this.waits = waits;
         this.offsets = offsets;
         this.share = share;
+        this.telemetryShare = telemetryShare;
         this.clock = clock;
         memberLog = new MemberLog(fleet, share, clock);
         siblings = new SiblingGroups(share.part(HeapPart.RESTARTS), clock::nanoTime);
@@ -82,11 +78,6 @@ final class Snapshots {
         sources = next;
     }
 
-    /** Replaces the applications that exist because they have problems, even if nothing else is known about them. */
-    void alsoList(Set<String> names) {
-        alsoListed = names;
-    }
-
     Fleet fleet() {
         return fleet;
     }
@@ -95,12 +86,9 @@ final class Snapshots {
         return offsets;
     }
 
-    GroupActivity activity(String name) {
-        return activity.of(name);
-    }
-
-    List<RejectedClient> rejectedClients() {
-        return traffic.rejectedClients();
+    Verdicts.Overview overview() {
+        return new Verdicts.Overview(
+                fleet.whyGroupsAreMissing(), sources.discovered().gaps(), traffic.rejectedClients());
     }
 
     /** Returns the applications of which more is known than a stored description, in a new set. */
@@ -113,53 +101,38 @@ final class Snapshots {
         return names;
     }
 
-    /** Returns the applications for which {@link #exportedOffsets} may find partitions. */
-    Set<String> exportedNames() {
-        Set<String> names = new HashSet<>(offsets.groupIds());
-        if (sources.exportsDiscovered()) {
-            names.addAll(sources.discovered().ids());
-        }
-        return names;
+    /** Returns how much this proxy, which has run since the given time, sees of an application. */
+    Verdict.Sight sight(Application application, Instant start) {
+        String name = application.name();
+        return new Verdict.Sight(
+                fleet.follows(name),
+                offsets.isOnlyListed(name),
+                exportedOffsets(application),
+                fleet.whyMembersAreMissing(name),
+                MissingMetrics.reason(application, sources.metrics(), start, share, telemetryShare));
     }
 
     /** Returns the partitions that this proxy answers for. A discovered application is left to any proxy that follows it. */
-    GroupOffsets exportedOffsets(String name) {
-        ApplicationSources from = sources;
-        return from.exportsDiscovered() && from.discovered().find(name).isPresent() && offsets.isUnknownToOthers(name)
-                ? of(name).offsets()
-                : offsets.here(name);
+    private GroupOffsets exportedOffsets(Application application) {
+        return sources.exportsDiscovered()
+                        && application.discovered().isPresent()
+                        && offsets.isUnknownToOthers(application.name())
+                ? application.offsets()
+                : offsets.here(application);
     }
 
-    /** Returns all applications, sorted. */
-    List<String> names() {
-        Set<String> names = new TreeSet<>(sources.catalog().ids());
-        names.addAll(observedNames());
-        names.addAll(alsoListed);
-        return names.stream().filter(name -> !isGone(name)).toList();
-    }
-
-    /** Returns an application, if anything is known about it. */
-    Optional<Application> find(String name) {
-        return isGone(name)
-                ? Optional.empty()
-                : Optional.of(of(name))
-                        .filter(application -> application.reported().isPresent()
-                                || !application.membership().equals(Membership.NONE)
-                                || !application.offsets().partitions().isEmpty()
-                                || !application.restores().equals(Restores.NONE)
-                                || alsoListed.contains(name)
-                                || sources.catalog().group(name).isPresent());
-    }
-
-    /** A deleted application exists as long as its description is stored. */
-    private boolean isGone(String name) {
-        return isDeleted(name)
-                && !alsoListed.contains(name)
-                && sources.catalog().summary(name).isEmpty();
+    /** Returns whether more is known about an application than its name, and it has not been deleted. */
+    boolean exists(Application application) {
+        return !isDeleted(application.name())
+                && (application.reported().isPresent()
+                        || !application.membership().equals(Membership.NONE)
+                        || !application.offsets().partitions().isEmpty()
+                        || !application.restores().equals(Restores.NONE)
+                        || sources.catalog().group(application.name()).isPresent());
     }
 
     /** Returns whether the brokers no longer have a group, so that its former members do not matter. */
-    private boolean isDeleted(String name) {
+    boolean isDeleted(String name) {
         return offsets.isDeleted(name)
                 && fleet.membership(name).members().isEmpty()
                 && waits.readers(name).readers().stream().noneMatch(ChangelogReader::isOpen)
@@ -192,26 +165,18 @@ final class Snapshots {
         return !membership.equals(Membership.NONE) && !membership.isPlainConsumer();
     }
 
-    /** Returns a snapshot, which is empty if nothing is known. Changes nothing. */
-    Application of(String name) {
-        return take(name, offsets::find, known -> activity.of(name));
-    }
-
     /** Adds the present to the past of an application, and returns a snapshot. */
     Application advance(String name) {
         memberLog.update(name);
         traffic.learnMembers(name);
-        Application application = take(name, offsets::update, known -> activity.update(known, waits.waits(name)));
+        Application application = take(name);
         lags.record(application);
         siblings.record(application);
         return application;
     }
 
     /** Takes a snapshot. The states of partitions and then the activities come last, because they depend on the other facts. */
-    private Application take(
-            String name,
-            BiFunction<Application, Optional<GroupFacts>, GroupOffsets> partitions,
-            Function<Application, GroupActivity> threads) {
+    private Application take(String name) {
         ApplicationSources from = sources;
         Optional<MetricsHistory> reported = from.metrics().history(name);
         Optional<DiscoveredGroup> discovered = from.discovered().find(name);
@@ -235,8 +200,9 @@ final class Snapshots {
         Application known = builder.build();
         Optional<GroupFacts> polled = discovered.map(any -> from.discovered().offsets(name));
 
-        builder.offsets(partitions.apply(known, polled))
+        builder.offsets(offsets.update(known, polled))
                 .ledger(offsets.ledgers().find(name).orElse(Ledger.EMPTY));
-        return builder.activity(threads.apply(builder.build())).build();
+        return builder.activity(activity.update(builder.build(), waits.waits(name)))
+                .build();
     }
 }

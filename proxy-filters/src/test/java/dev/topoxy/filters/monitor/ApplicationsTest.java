@@ -1,6 +1,7 @@
 package dev.topoxy.filters.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.identity.RequestContext;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -44,6 +46,7 @@ class ApplicationsTest {
 
     private final HeapShare groupsShare = new HeapShare("groups", 1_000_000, "Members are missing");
     private final HeapShare telemetryShare = new HeapShare("telemetry", 1_000_000, "Metrics are missing");
+    private final HeapShare verdictsShare = new HeapShare("verdicts", 1_000_000, "Figures are missing");
     private Instant now = ReportedMetrics.NOW;
     private final GroupRegistry groups = registry();
 
@@ -67,6 +70,7 @@ class ApplicationsTest {
                 .fleet(Fleets.of(groups))
                 .metrics(new ReportedMetrics("other"))
                 .heap(groupsShare, telemetryShare)
+                .verdictsIn(verdictsShare)
                 .start();
         return model.applications();
     }
@@ -96,40 +100,38 @@ class ApplicationsTest {
         join("a");
         Heartbeats.leave(groups, SHOP, "a");
         Applications applications = applications(registry());
+        model.diagnose();
         assertThat(applications.list())
-                .extracting(Applications.Entry::name)
+                .extracting(Verdict::name)
                 .contains(SHOP)
                 .allSatisfy(name -> assertThat(applications.find(name)).isPresent());
     }
 
     @Test
     void an_application_that_has_just_been_restarted_is_not_to_be_restarted_again() {
-        Applications applications = applications(groups);
+        applications(groups);
         join("a");
         now = now.plusSeconds(600);
         join("b");
-        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
-                .contains("The first metrics arrive about 20 s after the start.");
+        assertThat(whyNoMetrics()).contains("The first metrics arrive about 20 s after the start.");
 
         now = now.plusSeconds(31);
-        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
-                .contains("The instances have stopped sending heartbeats and metrics.");
+        assertThat(whyNoMetrics()).contains("The instances have stopped sending heartbeats and metrics.");
 
         heartbeat("b");
-        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
+        assertThat(whyNoMetrics())
                 .hasValueSatisfying(reason -> assertThat(reason).contains("enable.metrics.push=false"));
     }
 
     @Test
     void clients_are_not_blamed_for_metrics_that_did_not_fit_into_the_heap() {
-        Applications applications = applications(groups);
+        applications(groups);
         join("a");
         now = now.plusSeconds(31);
 
         telemetryShare.reject(1);
 
-        assertThat(applications.whyNoMetrics(applications.find(SHOP).orElseThrow()))
-                .contains("The heap share for telemetry is full. Metrics are missing. Raise -Xmx.");
+        assertThat(whyNoMetrics()).contains("The heap share for telemetry is full. Metrics are missing. Raise -Xmx.");
     }
 
     @Test
@@ -138,15 +140,16 @@ class ApplicationsTest {
         join("a");
         Heartbeats.leave(groups, SHOP, "a");
         diagnoseFor(120, model::diagnose);
-        assertThat(withRoom.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
+        assertThat(withRoom.verdictOn(SHOP).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.STOPPED);
 
         groupsShare.reject(1);
         Applications withoutRoom = applications(groups);
         diagnoseFor(120, model::diagnose);
 
-        assertThat(withoutRoom.problems(SHOP)).isEmpty();
-        assertThat(withoutRoom.whyNoMetrics(withoutRoom.find(SHOP).orElseThrow()))
-                .isEqualTo(groupsShare.shortage());
+        assertThat(withoutRoom.verdictOn(SHOP).problems()).isEmpty();
+        assertThat(withoutRoom.verdictOn(SHOP).sight().whyNoMetrics()).isEqualTo(groupsShare.shortage());
     }
 
     @Test
@@ -172,6 +175,74 @@ class ApplicationsTest {
                             line -> assertThat(line)
                                     .contains("Problem stopped of application shop in cluster main has ended after"));
         }
+    }
+
+    @Test
+    void readers_get_the_same_dated_verdict_until_the_next_diagnosis() {
+        Applications applications = applications(groups);
+        join("a");
+        model.diagnose();
+        Verdict first = applications.verdictOn(SHOP);
+
+        join("b");
+        assertThat(applications.verdictOn(SHOP)).isSameAs(first);
+
+        diagnoseFor(5, model::diagnose);
+        assertThat(applications.verdictOn(SHOP).diagnosedAt()).contains(now);
+        assertThat(applications.verdictOn(SHOP).application().membership().members())
+                .hasSize(2);
+        assertThat(first.application().membership().members()).hasSize(1);
+    }
+
+    @Test
+    void an_old_verdict_is_unknown() {
+        Applications applications = applications(groups);
+        model.diagnose();
+        assertThat(applications.verdictOn("other").status()).isEqualTo(Status.HEALTHY);
+
+        diagnoseFor(60, () -> {});
+
+        assertThat(applications.verdictOn("other").whyUnknown().orElseThrow())
+                .contains("has not completed a diagnosis");
+        assertThat(applications.verdictOn("other").diagnosedAt()).contains(ReportedMetrics.NOW);
+    }
+
+    @Test
+    void a_failure_in_one_application_leaves_the_verdicts_on_the_others() {
+        Applications applications = applications(groups);
+        model.subscribe(event -> {
+            throw new IllegalStateException("broken");
+        });
+        join("a");
+
+        List<String> reasons = new ArrayList<>();
+        diagnoseFor(120, () -> {
+            model.diagnose();
+            applications.verdictOn(SHOP).whyUnknown().ifPresent(reasons::add);
+            assertThat(applications.verdictOn("other").diagnosedAt()).contains(now);
+        });
+
+        assertThat(reasons).anyMatch(reason -> reason.contains("diagnosis of this application has failed"));
+        assertThat(applications.verdictOn(SHOP).status()).isEqualTo(Status.CRITICAL);
+    }
+
+    @Test
+    void verdicts_that_do_not_fit_keep_their_problems_and_are_never_healthy() {
+        Applications applications = applications(groups);
+        assertThat(verdictsShare.tryAcquire(verdictsShare.capacity())).isTrue();
+        join("a");
+
+        diagnoseFor(120, model::diagnose);
+
+        assertThat(applications.verdictOn(SHOP).status()).isEqualTo(Status.CRITICAL);
+        assertThat(applications.verdictOn("other").application().reported()).isEmpty();
+        assertThat(applications.verdictOn("other").whyUnknown())
+                .contains("The heap share for verdicts is full. Figures are missing. Raise -Xmx.");
+    }
+
+    private Optional<String> whyNoMetrics() {
+        model.diagnose();
+        return model.applications().verdictOn(SHOP).sight().whyNoMetrics();
     }
 
     private void diagnoseFor(int seconds, Runnable diagnosis) {
@@ -202,7 +273,9 @@ class ApplicationsTest {
 
         Heartbeats.leave(groups, SHOP, "a");
         diagnoseFor(75, model::tick);
-        assertThat(applications.problems(SHOP)).extracting(Problem::kind).containsExactly(Problem.Kind.STOPPED);
+        assertThat(applications.verdictOn(SHOP).problems())
+                .extracting(Problem::kind)
+                .containsExactly(Problem.Kind.STOPPED);
     }
 
     private void heartbeat(String member) {
@@ -217,11 +290,12 @@ class ApplicationsTest {
     void nothing_is_healthy_while_evidence_is_dropped(HeapPart part) {
         Applications applications = applications(groups);
         model.diagnose();
-        assertThat(applications.list()).extracting(Applications.Entry::status).containsOnly(Status.HEALTHY);
+        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.HEALTHY);
 
         new BoundedMap<String, byte[]>(groupsShare.part(part)).put("evidence", new byte[500_000]);
+        model.diagnose();
 
-        assertThat(applications.list()).extracting(Applications.Entry::status).containsOnly(Status.UNKNOWN);
+        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.UNKNOWN);
     }
 
     @Test
@@ -230,10 +304,11 @@ class ApplicationsTest {
         join("a");
         model.diagnose();
         assertThat(applications.list())
-                .containsExactly(
-                        new Applications.Entry(SHOP, Status.UNKNOWN), new Applications.Entry("other", Status.HEALTHY));
+                .extracting(Verdict::name, Verdict::status)
+                .containsExactly(tuple(SHOP, Status.UNKNOWN), tuple("other", Status.HEALTHY));
 
         groupsShare.reject(1);
-        assertThat(applications.list()).extracting(Applications.Entry::status).containsOnly(Status.UNKNOWN);
+        model.diagnose();
+        assertThat(applications.list()).extracting(Verdict::status).containsOnly(Status.UNKNOWN);
     }
 }

@@ -72,19 +72,19 @@ class ClusterModelTest {
         join("shop");
         leave(model, "shop");
         time.advance(Duration.ofMinutes(5));
-        assertThat(applications().problems("shop")).isNotEmpty();
+        assertThat(applications().verdictOn("shop").problems()).isNotEmpty();
         Applications view = applications().restrictedTo("other"::equals);
 
         for (Object source : List.of(view, view.groups(), view.metrics())) {
             for (Method question : questionsByName(source)) {
-                assertThat(question.invoke(source, "shop"))
+                assertThat(String.valueOf(question.invoke(source, "shop")).replace("shop", "absent"))
                         .as("%s", question)
-                        .isEqualTo(question.invoke(source, "absent"));
+                        .isEqualTo(String.valueOf(question.invoke(source, "absent")));
             }
         }
         assertThat(view.list()).isEmpty();
         assertThat(view.problemCounts()).isEmpty();
-        assertThat(view.groupsWithProblems()).isEmpty();
+        assertThat(view.diagnosed()).isEmpty();
         assertThat(view.restrictedTo(any -> true).find("shop")).isEmpty();
     }
 
@@ -108,7 +108,7 @@ class ClusterModelTest {
         assertThat(share.shortage())
                 .contains("The heap share for groups is full. Restarts may be missing. Raise -Xmx.");
         time.advance(Duration.ofMinutes(5));
-        assertThat(applications().problems("shop"))
+        assertThat(applications().verdictOn("shop").problems())
                 .as("the members are still known")
                 .isNotEmpty();
     }
@@ -130,11 +130,12 @@ class ClusterModelTest {
             join(first, "shop");
             leave(first, "shop");
             time.advance(Duration.ofMinutes(5));
-            assertThat(first.applications().orElseThrow().problems("shop")).isNotEmpty();
+            assertThat(first.applications().orElseThrow().verdictOn("shop").problems())
+                    .isNotEmpty();
         }
         ClusterModel second = sidecar.start();
         time.advance(Duration.ofSeconds(10));
-        return second.applications().orElseThrow().problems("shop");
+        return second.applications().orElseThrow().verdictOn("shop").problems();
     }
 
     @Test
@@ -144,7 +145,7 @@ class ClusterModelTest {
         model.close();
         time.advance(Duration.ofMinutes(5));
 
-        assertThat(applications().problems("shop")).isEmpty();
+        assertThat(applications().verdictOn("shop").problems()).isEmpty();
     }
 
     /** A reload that turns monitoring off closes the monitor, and must succeed above all if that is broken. */
@@ -175,10 +176,10 @@ class ClusterModelTest {
         for (int second = 1; second <= 120; second++) {
             time.advance(Duration.ofSeconds(1));
             model.relayStalled(Duration.ofSeconds(second));
-            assertThat(applications().problems("shop")).isEmpty();
+            assertThat(applications().verdictOn("shop").problems()).isEmpty();
         }
         unanswered.accept(new OffsetCommitResponseData());
         time.advance(Duration.ofSeconds(30));
-        assertThat(applications().problems("shop")).isEmpty();
+        assertThat(applications().verdictOn("shop").problems()).isEmpty();
     }
 }

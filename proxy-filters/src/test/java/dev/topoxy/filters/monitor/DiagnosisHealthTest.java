@@ -3,7 +3,6 @@ package dev.topoxy.filters.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisHealthTest {
@@ -19,13 +18,13 @@ class DiagnosisHealthTest {
         };
 
         health.measure(failing);
-        assertThat(health.whyNoVerdict("shop")).isEmpty();
+        assertThat(health.whyOverdue()).isEmpty();
         health.measure(failing);
 
-        assertThat(health.whyNoVerdict("shop").orElseThrow()).contains("has not completed a diagnosis");
+        assertThat(health.whyOverdue().orElseThrow()).contains("has not completed a diagnosis");
         assertThat(health.failures()).isEqualTo(2);
         assertThat(health.duration()).hasSeconds(30);
-        health.measure(() -> health.completed(Set.of()));
-        assertThat(health.whyNoVerdict("shop")).isEmpty();
+        health.measure(health::completed);
+        assertThat(health.whyOverdue()).isEmpty();
     }
 }

@@ -58,6 +58,7 @@ public final class StubbedModel {
     private ClusterOffsets offsets = Offsets.none();
     private HeapShare groupsShare = HeapShare.unlimited();
     private HeapShare telemetryShare = HeapShare.unlimited();
+    private HeapShare verdictsShare = HeapShare.unlimited();
 
     public StubbedModel(GroupRegistry registry, ModelClock clock) {
         streams = new StreamsGroups(HeapShare.unlimited(), registry::nanoTime);
@@ -136,6 +137,11 @@ public final class StubbedModel {
         return this;
     }
 
+    public StubbedModel verdictsIn(HeapShare share) {
+        verdictsShare = share;
+        return this;
+    }
+
     public GroupCatalog catalog() {
         return sources().catalog();
     }
@@ -178,8 +184,14 @@ public final class StubbedModel {
             var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));
             checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
             diagnostician = new Diagnostician(
-                    "main", snapshots, Optional.empty(), checkpoints, parts.groupsShare, Clocks.inline(parts.clock));
-            applications = new MonitoredApplications(snapshots, diagnostician, parts.telemetryShare);
+                    "main",
+                    snapshots,
+                    Optional.empty(),
+                    checkpoints,
+                    parts.groupsShare,
+                    parts.verdictsShare,
+                    Clocks.inline(parts.clock));
+            applications = diagnostician.newView();
         }
 
         public Applications applications() {
@@ -196,7 +208,8 @@ public final class StubbedModel {
         }
 
         void tick() {
-            diagnostician.tick();
+            parts.fleet.groups().pauses().tick();
+            diagnose();
         }
 
         public void updateVersions() {

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
@@ -64,7 +65,9 @@ class UnmonitoredApplicationsTest {
                 .extracting(Observer::apiKey)
                 .containsExactly(ApiKeys.STREAMS_GROUP_HEARTBEAT);
         assertThat(monitorShare.used()).isZero();
-        assertThat(applications().list()).containsExactly(new Applications.Entry("shop", Applications.Status.UNKNOWN));
+        assertThat(applications().list())
+                .extracting(Verdict::name, Verdict::status)
+                .containsExactly(tuple("shop", Applications.Status.UNKNOWN));
         assertThat(applications().groups().group("shop").orElseThrow().members())
                 .isOne();
         assertThat(applications().restrictedTo("other"::equals).find("shop")).isEmpty();

@@ -48,10 +48,11 @@ final class Journal {
                                     .map(problem -> "\n            " + Shown.sentences(problem))
                                     .collect(Collectors.joining()));
         }
-        String doing = shown.proxy().applications().activity(plan.recording()).threads().stream()
-                .flatMap(
-                        thread -> thread.now().map(span -> thread.thread() + " " + Plan.word(span.activity())).stream())
-                .collect(Collectors.joining(", "));
+        String doing =
+                shown.proxy().applications().verdictOn(plan.recording()).application().activity().threads().stream()
+                        .flatMap(thread ->
+                                thread.now().map(span -> thread.thread() + " " + Plan.word(span.activity())).stream())
+                        .collect(Collectors.joining(", "));
         if (!doing.equals(activities.getOrDefault(shown.proxy(), ""))) {
             activities.put(shown.proxy(), doing);
             add(shown.at(), name + " sees " + doing);

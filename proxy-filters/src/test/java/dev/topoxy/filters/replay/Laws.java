@@ -163,7 +163,9 @@ final class Laws {
         if (sight.mayQuery() && !backlog.exists(shown.at()) && !backlog.exists(lately(shown))) {
             shown.proxy()
                     .applications()
-                    .ignoredProblems(recording.name())
+                    .verdictOn(recording.name())
+                    .findings()
+                    .ignored()
                     .forEach(problem -> violations.accept(
                             shown.violates(Violation.Type.FALSE_ALARM, "nothing to ignore", problem)));
         }

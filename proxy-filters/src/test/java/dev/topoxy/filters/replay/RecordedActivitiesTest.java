@@ -50,7 +50,12 @@ class RecordedActivitiesTest {
             Replay.play(tape, plan, shown -> {
                 if (shown.at() <= second * 1_000L) {
                     byProxy.put(
-                            shown.proxy().number(), shown.proxy().applications().activity(recording));
+                            shown.proxy().number(),
+                            shown.proxy()
+                                    .applications()
+                                    .verdictOn(recording)
+                                    .application()
+                                    .activity());
                 }
             });
 

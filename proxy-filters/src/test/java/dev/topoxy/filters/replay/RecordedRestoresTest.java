@@ -33,8 +33,11 @@ class RecordedRestoresTest {
         for (Plan plan : List.of(Plan.asRecorded(tape), Plan.balanced(tape))) {
             Replay.play(tape, plan, shown -> {
                 if (from <= shown.at() && shown.at() <= to) {
-                    Application application =
-                            shown.proxy().applications().find(plan.recording()).orElseThrow();
+                    Application application = shown.proxy()
+                            .applications()
+                            .find(plan.recording())
+                            .orElseThrow()
+                            .application();
                     looks.add(new Look(shown.at(), application.restores().all()));
                 }
             });

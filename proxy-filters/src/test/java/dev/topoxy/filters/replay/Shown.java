@@ -2,6 +2,7 @@ package dev.topoxy.filters.replay;
 
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.Applications.Status;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
@@ -31,20 +32,14 @@ record Shown(
 
     static Shown by(ReplayedProxy proxy, String name, long at) {
         Applications applications = proxy.applications();
-        Optional<Status> status = applications.list().stream()
-                .filter(entry -> entry.name().equals(name))
-                .map(Applications.Entry::status)
-                .findFirst();
+        Optional<Status> status = applications.find(name).map(Verdict::status);
         return new Shown(
                 at,
                 proxy,
                 status,
-                applications.problems(name),
-                status.filter(Status.UNKNOWN::equals)
-                        .flatMap(unknown -> applications.find(name))
-                        .map(applications::whyUnknown)
-                        .or(() -> status.isPresent() ? Optional.empty() : applications.whyIncomplete()),
-                applications.offsetsHere(name).partitions().stream()
+                applications.verdictOn(name).problems(),
+                status.isPresent() ? applications.verdictOn(name).whyUnknown() : applications.whyIncomplete(),
+                applications.verdictOn(name).offsetsHere().partitions().stream()
                         .collect(Collectors.toMap(
                                 PartitionOffsets::name, each -> each.backlog().isPresent())));
     }
@@ -54,6 +49,7 @@ record Shown(
         Applications applications = proxy.applications();
         return applications
                 .find(name)
+                .map(Verdict::application)
                 .map(application -> switch (quantity) {
                     case LAG -> application.lag().stream().asDoubleStream().findFirst();
                     case RECORDS_IN_PER_SECOND -> application.recordsPerSecond(Direction.CONSUMED);
@@ -66,7 +62,8 @@ record Shown(
                     case RUNNING_TASKS ->
                         OptionalDouble.of(application.activeTasks().size()
                                 - application.waitingTasks().size());
-                    case STOPPED -> OptionalDouble.of(applications.isStopped(application) ? 1 : 0);
+                    case STOPPED ->
+                        OptionalDouble.of(applications.verdictOn(name).isStopped() ? 1 : 0);
                 })
                 .orElse(OptionalDouble.empty());
     }

@@ -5,7 +5,6 @@ import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
-import dev.topoxy.filters.monitor.model.application.TrafficSource;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.offset.AdminConnection;
 import dev.topoxy.filters.monitor.observe.offset.AdminQueries;
@@ -79,12 +78,7 @@ public final class Offsets {
                 share,
                 Clocks.inline(clock));
         return new ClusterOffsets(
-                feature,
-                Fleets.of(new GroupRegistry(share, clock::nanoTime, clock)),
-                TrafficSource.NONE,
-                Mode.GATEWAY,
-                share,
-                clock);
+                feature, Fleets.of(new GroupRegistry(share, clock::nanoTime, clock)), Mode.GATEWAY, share, clock);
     }
 
     /** Returns the offsets of a group whose partitions cannot be learned. */

@@ -104,7 +104,14 @@ public final class TestModel {
 
     public ClusterModel start() {
         var setup = new MonitorSetup(
-                "main", mode, true, ownApplicationsOnly, groupsShare, telemetryShare, TelemetryListener.NONE);
+                "main",
+                mode,
+                true,
+                ownApplicationsOnly,
+                groupsShare,
+                telemetryShare,
+                HeapShare.unlimited(),
+                TelemetryListener.NONE);
 
         var coordinator = new Coordinator(
                 "main",

@@ -16,16 +16,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /** The results of the diagnoses of one cluster. One thread updates them, while others read. */
 public final class ProblemTracker {
@@ -43,7 +39,6 @@ public final class ProblemTracker {
     private final LongSupplier nanoTime;
     private final long startNanos;
     private final List<Consumer<ProblemEvent>> listeners = new CopyOnWriteArrayList<>();
-    private volatile Set<String> working = Set.of();
 
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = new BoundedMap<>(share, EXPIRY, nanoTime);
@@ -224,22 +219,5 @@ public final class ProblemTracker {
     /** Returns the applications that have problems to export. */
     public List<String> applications() {
         return histories.keys();
-    }
-
-    public Map<Kind, Integer> counts(Predicate<String> applications) {
-        Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
-        histories.entries().stream()
-                .filter(entry -> applications.test(entry.getKey()))
-                .forEach(entry -> entry.getValue().exported().forEach(kind -> counts.merge(kind, 1, Integer::sum)));
-        return counts;
-    }
-
-    /** Replaces the applications that evidently process their records, or have none waiting. */
-    public void working(Set<String> applications) {
-        working = applications;
-    }
-
-    public boolean isWorking(String application) {
-        return working.contains(application);
     }
 }

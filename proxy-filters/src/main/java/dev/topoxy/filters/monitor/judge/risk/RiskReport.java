@@ -17,14 +17,8 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
     public static final RiskReport NONE = new RiskReport(List.of(), List.of());
 
     /** The report on an application for which a rule has thrown an exception. */
-    public static final RiskReport FAILED = new RiskReport(
-            List.of(),
-            List.of(new NotChecked(
-                    Cause.UNCERTAIN,
-                    List.of(Kind.values()),
-                    List.of(),
-                    "Topoxy's check of this application has failed. Look for an exception in Topoxy's log.",
-                    Optional.empty())));
+    public static final RiskReport FAILED =
+            unchecked("Topoxy's check of this application has failed. Look for an exception in Topoxy's log.");
 
     /** For a group that only the brokers name. It may belong to anybody, and is not worth the queries. */
     public static final RiskReport ONLY_LISTED = new RiskReport(
@@ -41,6 +35,13 @@ public record RiskReport(List<Risk> risks, List<NotChecked> notChecked) {
         notChecked = notChecked.stream()
                 .sorted(Comparator.comparing(NotChecked::cause))
                 .toList();
+    }
+
+    /** Returns a report in which no kind of risk is checked. */
+    public static RiskReport unchecked(String reason) {
+        return new RiskReport(
+                List.of(),
+                List.of(new NotChecked(Cause.UNCERTAIN, List.of(Kind.values()), List.of(), reason, Optional.empty())));
     }
 
     /** Returns whether there is a risk of losing data. */

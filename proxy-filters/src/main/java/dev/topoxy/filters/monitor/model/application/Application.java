@@ -24,6 +24,7 @@ import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,11 @@ public record Application(
 
     public static Builder builder(String name, Instant time) {
         return new Builder(name, time);
+    }
+
+    /** Returns a snapshot in which nothing is known. */
+    public static Application blank(String name, Instant now) {
+        return builder(name, now.truncatedTo(ChronoUnit.SECONDS)).build();
     }
 
     /** Returns the reported metrics, or empty lists if there are none. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,7 +39,6 @@ public final class ClusterOffsets {
     private final OffsetFeature feature;
     private final OffsetTracker tracker;
     private final Fleet fleet;
-    private final TrafficSource traffic;
     private final Mode mode;
     private final Shared<GroupFacts> shared;
     private final Shared<GroupOffsets> sharedByOlder;
@@ -48,18 +48,17 @@ public final class ClusterOffsets {
     private final GroupRecall recall;
     private final int maxPartitions;
     private Map<String, OffsetQuestions> questions = new HashMap<>();
+    private volatile Function<String, Optional<GroupOffsets>> exported = group -> Optional.empty();
 
     /**
      * Shares what this proxy sees with a fleet.
      *
      * @param groups the share for groups, in whose parts it keeps how the offsets have changed
      */
-    public ClusterOffsets(
-            OffsetFeature feature, Fleet fleet, TrafficSource traffic, Mode mode, HeapShare groups, ModelClock clock) {
+    public ClusterOffsets(OffsetFeature feature, Fleet fleet, Mode mode, HeapShare groups, ModelClock clock) {
         this.feature = feature;
         this.tracker = feature.tracker();
         this.fleet = fleet;
-        this.traffic = traffic;
         this.mode = mode;
         HeapShare share = groups.part(HeapPart.PROGRESS);
         this.progress = new BoundedMap<>(share, RETENTION, clock::nanoTime);
@@ -72,8 +71,13 @@ public final class ClusterOffsets {
                 "offsets",
                 GroupOffsets.class,
                 shared,
-                group -> Optional.of(here(group))
+                group -> exported.apply(group)
                         .filter(offsets -> !offsets.partitions().isEmpty()));
+    }
+
+    /** Sets the source of the offsets for older proxies, which expect them to be judged. */
+    public void sendToOlderProxies(Function<String, Optional<GroupOffsets>> offsets) {
+        exported = offsets;
     }
 
     public Ledgers ledgers() {
@@ -106,16 +110,6 @@ public final class ClusterOffsets {
         return tracker.groupIds();
     }
 
-    /**
-     * Returns the present offsets of an application. Changes nothing.
-     *
-     * @param known all else that is known about it
-     * @param polled its facts if it was discovered, so that no proxy has any
-     */
-    public GroupOffsets find(Application known, Optional<GroupFacts> polled) {
-        return judge(known, polled.orElseGet(() -> sources(known.name()).merged()));
-    }
-
     /** Returns what all proxies have seen of the partitions of a group. */
     public List<PartitionFacts> facts(String group) {
         return sources(group).merged().partitions();
@@ -129,31 +123,21 @@ public final class ClusterOffsets {
                 .offsets();
     }
 
-    private GroupOffsets judge(Application known, GroupFacts facts) {
-        GroupSituation group = new GroupSituation(known, facts, tracker.now());
-        GroupProgress last = progress.get(known.name());
-        GroupProgress copy = last == null ? new GroupProgress(group.now().millis()) : last.copy();
-        recall.completeCopy(known.name(), copy);
-        return copy.update(group, mode, maxPartitions).offsets();
-    }
-
     /** Returns the partitions that this proxy answers for. Adding up those of all proxies counts each one once. */
-    public GroupOffsets here(String name) {
+    public GroupOffsets here(Application application) {
+        String name = application.name();
         if (!fleet.follows(name)) {
             return GroupOffsets.NONE;
         }
-        Application known = Application.builder(name, tracker.now().wall())
-                .observed(fleet.observed(name))
-                .membership(fleet.membership(name))
-                .topicUse(traffic.topicUse(name))
-                .build();
+
         OffsetSources sources = sources(name);
         boolean isAlone = !fleet.isShared() && !sources.hasOthers();
-        boolean hearsOthers = !isAlone && known.observed().whyIncomplete().isEmpty();
+        boolean hearsOthers = !isAlone && application.observed().whyIncomplete().isEmpty();
         // A proxy that this one does not hear may export any partition that was not last read here.
         Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
                 && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
-        return judge(known, sources.merged())
+        return application
+                .offsets()
                 .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
     }
 
@@ -190,7 +174,12 @@ public final class ClusterOffsets {
                         .noneMatch(each -> each.committed() >= 0 || each.fetch().isPresent());
     }
 
-    /** Like {@link #find}, but also remembers the result, and notes what the brokers must be asked. */
+    /**
+     * Returns the present offsets of an application, remembers them, and notes what the brokers must be asked.
+     *
+     * @param known all else that is known about it
+     * @param polled its facts if it was discovered, so that no proxy has any
+     */
     public GroupOffsets update(Application known, Optional<GroupFacts> polled) {
         if (polled.isPresent()) {
             return advance(known, polled.get()).offsets();

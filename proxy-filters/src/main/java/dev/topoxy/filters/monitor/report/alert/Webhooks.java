@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.report.alert;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.Applications;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.report.alert.AlertSettings.Route;
 import dev.topoxy.filters.support.HttpEndpoint;
@@ -92,8 +93,11 @@ public final class Webhooks implements AutoCloseable {
 
     private synchronized void update() {
         applications.get().ifPresent(all -> {
-            Map<Optional<Route>, List<String>> suspects =
-                    all.groupsWithProblems().stream().collect(Collectors.groupingBy(settings::routeOf));
+            Map<Optional<Route>, List<String>> suspects = all.diagnosed().stream()
+                    .filter(verdict ->
+                            verdict.sight().isFollowed() && !verdict.problems().isEmpty())
+                    .map(Verdict::name)
+                    .collect(Collectors.groupingBy(settings::routeOf));
             settings.routes()
                     .forEach(route -> update(route, suspects.getOrDefault(Optional.of(route), List.of()), all));
         });
@@ -109,15 +113,18 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private static Announcer.Verdict verdict(Applications applications, String name, Receiver receiver) {
+        Verdict verdict = applications.verdictOn(name);
         // Such a group may belong to anybody. Its problem is only noted, so that its end is sent if it connects again.
-        boolean isOnlyListed = applications.isOnlyListed(name);
+        boolean isOnlyListed = verdict.sight().isOnlyListed();
         return new Announcer.Verdict(
-                applications.problems(name).stream()
+                verdict.problems().stream()
                         .filter(problem -> !isOnlyListed || problem.since().isBefore(applications.startedAt()))
                         .toList(),
-                applications.ignoredProblems(name).stream().map(Problem::kind).collect(Collectors.toSet()),
-                problem -> isOnlyListed || (receiver.isOriginal && applications.wasReportedBefore(name, problem)),
-                !isOnlyListed && applications.status(name) == Applications.Status.HEALTHY);
+                verdict.findings().ignored().stream().map(Problem::kind).collect(Collectors.toSet()),
+                problem -> isOnlyListed
+                        || (receiver.isOriginal
+                                && verdict.findings().inherited().contains(problem)),
+                !isOnlyListed && verdict.status() == Applications.Status.HEALTHY);
     }
 
     /** Returns the number of messages with a result. Does not block. */

@@ -7,6 +7,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.StubbedModel;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
@@ -121,19 +122,16 @@ class DiscoveryTest {
             eachRound.accept(second);
             discovery.round();
             model.diagnose();
-            applications.problems("shop").forEach(problem -> reported.add(problem.kind()));
+            applications.verdictOn("shop").problems().forEach(problem -> reported.add(problem.kind()));
         }
     }
 
     private Application shop() {
-        return applications.find("shop").orElseThrow();
+        return applications.find("shop").orElseThrow().application();
     }
 
     private List<String> names() {
-        return applications.list().stream()
-                .map(Applications.Entry::name)
-                .sorted()
-                .toList();
+        return applications.list().stream().map(Verdict::name).sorted().toList();
     }
 
     @Test
@@ -188,7 +186,7 @@ class DiscoveryTest {
         });
 
         assertThat(reported).isEmpty();
-        assertThat(applications.status(shop())).isEqualTo(Applications.Status.HEALTHY);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.HEALTHY);
     }
 
     @Test
@@ -198,7 +196,7 @@ class DiscoveryTest {
             commit(100 + now * 20L);
         });
 
-        assertThat(applications.problems("shop"))
+        assertThat(applications.verdictOn("shop").problems())
                 .extracting(Problem::kind)
                 .containsExactly(Problem.Kind.FALLING_BEHIND);
     }
@@ -208,7 +206,7 @@ class DiscoveryTest {
         pass(900, now -> produce(100 + now * 50L));
 
         assertThat(reported).isEmpty();
-        assertThat(applications.status(shop())).isEqualTo(Applications.Status.UNKNOWN);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.UNKNOWN);
     }
 
     @Test
@@ -235,7 +233,7 @@ class DiscoveryTest {
         pass(90);
 
         assertThat(names()).containsExactly("shop");
-        assertThat(applications.problems("shop")).singleElement().satisfies(problem -> {
+        assertThat(applications.verdictOn("shop").problems()).singleElement().satisfies(problem -> {
             assertThat(problem.title()).isEqualTo("No instance is reading");
             assertThat(problem.text()).startsWith("About 10 records wait");
         });
@@ -298,6 +296,7 @@ class DiscoveryTest {
                         .setMemberEpoch(1)
                         .setHeartbeatIntervalMs(5_000),
                 TestClient.ALICE);
+        model.diagnose();
         assertThat(shop().discovered()).isEmpty();
         assertThat(shop().membership().members()).extracting(Member::id).containsExactly("here");
         cluster.described.clear();
@@ -321,7 +320,7 @@ class DiscoveryTest {
 
         Applications view = applications.restrictedTo("other"::equals);
 
-        assertThat(view.list()).extracting(Applications.Entry::name).containsExactly("other");
+        assertThat(view.list()).extracting(Verdict::name).containsExactly("other");
         assertThat(view.find("shop")).isEmpty();
         assertThat(view.groups().allIds()).containsExactly("other");
         assertThat(view.groups().names("shop")).isEmpty();
@@ -424,11 +423,11 @@ class DiscoveryTest {
     void a_failed_connection_names_the_fix_and_leaves_no_application_healthy() {
         commit(100);
         pass(10);
-        assertThat(applications.status(shop())).isEqualTo(Applications.Status.HEALTHY);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.HEALTHY);
         cluster.isDown = true;
         pass(60);
         assertThat(applications.discoveryGaps()).singleElement().asString().contains("--command-config");
-        assertThat(applications.status(shop())).isEqualTo(Applications.Status.UNKNOWN);
+        assertThat(applications.verdictOn("shop").status()).isEqualTo(Applications.Status.UNKNOWN);
         assertThat(shop().lag()).isEmpty();
 
         cluster.loginFailure = Optional.of(new SaslAuthenticationException("wrong password"));

@@ -34,17 +34,16 @@ class BalancedGatewaysTest {
 
     private List<PartitionOffsets> exported() {
         return world.proxies().stream()
-                .flatMap(each -> each.applications.offsetsHere(GROUP).partitions().stream())
+                .flatMap(each -> each.applications.verdictOn(GROUP).offsetsHere().partitions().stream())
                 .toList();
     }
 
     private void assertEverywhere(Status status, Kind... problems) {
         assertThat(world.proxies()).allSatisfy(each -> {
-            assertThat(each.applications.problems(GROUP))
+            assertThat(each.applications.verdictOn(GROUP).problems())
                     .extracting(Problem::kind)
                     .containsExactly(problems);
-            assertThat(each.applications.status(each.applications.find(GROUP).orElseThrow()))
-                    .isEqualTo(status);
+            assertThat(each.applications.verdictOn(GROUP).status()).isEqualTo(status);
         });
     }
 

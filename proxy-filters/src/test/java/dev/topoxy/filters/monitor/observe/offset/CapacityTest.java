@@ -15,6 +15,9 @@ class CapacityTest {
     private static final int APPLICATIONS = 300;
     private static final double GROUPS_SHARE = 1536L * 1024 * 1024 * 0.35 * 0.10;
 
+    /** The simulation has no metrics of clients and no risks, which get the other half. */
+    private static final double HALF_OF_VERDICTS_SHARE = 1536L * 1024 * 1024 * 0.35 * 0.02;
+
     @ParameterizedTest
     @EnumSource(names = {"OFFSETS", "PROGRESS", "LEDGERS", "SUMMARIES"})
     void applications_with_five_threads_of_four_tasks_fit(HeapPart part) {
@@ -32,5 +35,7 @@ class CapacityTest {
         long used = Math.max(
                 world.proxy.share.part(part).used(), other.share.part(part).used());
         assertThat(used).isPositive().isLessThan((long) (GROUPS_SHARE * part.percent() / 100 / APPLICATIONS));
+        assertThat(world.proxy.verdictsShare.used()).isPositive().isLessThan((long)
+                (HALF_OF_VERDICTS_SHARE / APPLICATIONS));
     }
 }

@@ -5,6 +5,7 @@ import static dev.topoxy.filters.monitor.observe.offset.Simulation.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.filters.monitor.observe.group.Membership;
@@ -73,8 +74,9 @@ class DiscoveredLagTest {
     }
 
     private static long exportedBy(Simulation.Proxy proxy) {
-        return proxy.applications.groupsWithOffsets().stream()
-                .flatMapToLong(group -> proxy.applications.offsetsHere(group).lag().stream())
+        return proxy.applications.diagnosed().stream()
+                .map(Verdict::name)
+                .flatMapToLong(group -> proxy.applications.verdictOn(group).offsetsHere().lag().stream())
                 .sum();
     }
 
@@ -93,8 +95,10 @@ class DiscoveredLagTest {
         world.run(60);
         consumer.stop();
         world.run(300);
+        world.diagnoseNow();
 
-        assertThat(viewer.applications.find(GROUP).orElseThrow().lag()).hasValue(world.toolLag());
+        assertThat(viewer.applications.find(GROUP).orElseThrow().application().lag())
+                .hasValue(world.toolLag());
         assertThat(exportedBy(world.proxy)).isPositive().isEqualTo(world.toolLag());
         assertThat(exportedBy(viewer)).isZero();
     }

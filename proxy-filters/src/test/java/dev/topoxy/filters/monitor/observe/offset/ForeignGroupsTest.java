@@ -47,7 +47,11 @@ class ForeignGroupsTest {
         world.run(60);
         world.run(
                 240,
-                () -> assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Applications.Status.HEALTHY));
+                () -> assertThat(world.proxy
+                                .applications
+                                .verdictOn(Simulation.GROUP)
+                                .status())
+                        .isEqualTo(Applications.Status.HEALTHY));
 
         assertThat(followedForeignGroups()).isBetween(1L, 10L);
         assertThat(world.proxy.share.rejections()).isZero();

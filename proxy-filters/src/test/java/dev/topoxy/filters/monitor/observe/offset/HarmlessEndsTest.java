@@ -70,7 +70,7 @@ class HarmlessEndsTest {
                         new TopicPartition(Simulation.TOPIC, 0), world.log(0).end());
             }
             world.run(60, () -> {
-                assertThat(world.proxy.applications.status(GROUP)).isEqualTo(Applications.Status.UNKNOWN);
+                assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Applications.Status.UNKNOWN);
                 assertThat(world.shop().offsets().consumedPerSecond()).isEmpty();
             });
         }
@@ -91,8 +91,8 @@ class HarmlessEndsTest {
         runPod(second);
         world.run(300);
 
-        assertThat(world.proxy.applications.problems(first)).hasSize(isReplaced ? 0 : 1);
-        assertThat(world.proxy.applications.problems(second))
+        assertThat(world.proxy.applications.verdictOn(first).problems()).hasSize(isReplaced ? 0 : 1);
+        assertThat(world.proxy.applications.verdictOn(second).problems())
                 .extracting(Problem::kind)
                 .containsExactly(Problem.Kind.STOPPED);
     }

@@ -195,7 +195,8 @@ class LagProblemsTest {
         Applications applications = world.proxy.applications;
         world.run(240, () -> {
             assertThat(world.problems()).extracting(Problem::kind).doesNotContain(Kind.RECORDS_LOST);
-            assertThat(applications.exportedProblems(Simulation.GROUP)).contains(Kind.RECORDS_LOST);
+            assertThat(applications.verdictOn(Simulation.GROUP).findings().exported())
+                    .contains(Kind.RECORDS_LOST);
             assertThat(applications.problemCounts()).containsEntry(Kind.RECORDS_LOST, 1);
         });
         world.run(120);
@@ -305,7 +306,10 @@ class LagProblemsTest {
         world.run(55);
         world.run(
                 120,
-                () -> assertThat(world.proxy.applications.status(world.shop()))
+                () -> assertThat(world.proxy
+                                .applications
+                                .verdictOn(Simulation.GROUP)
+                                .status())
                         .isNotEqualTo(Applications.Status.HEALTHY));
         assertThat(world.shop().offsets().partitions())
                 .extracting(PartitionOffsets::state)

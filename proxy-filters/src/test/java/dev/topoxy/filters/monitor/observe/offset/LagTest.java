@@ -49,6 +49,8 @@ class LagTest {
     }
 
     private void assertLagOfTools() {
+        world.diagnoseNow();
+
         assertThat(world.shop().lag()).hasValue(world.toolLag());
     }
 
@@ -69,7 +71,7 @@ class LagTest {
             assertThat(world.shop().recordsPerSecond(Direction.CONSUMED).orElseThrow())
                     .isCloseTo(20, within(0.5));
             assertThat(offsets().arrivingPerSecond().orElseThrow()).isCloseTo(20, within(0.5));
-            assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.HEALTHY);
+            assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Status.HEALTHY);
         });
         assertThat(world.queries).isZero();
     }
@@ -178,6 +180,7 @@ class LagTest {
         world.run(60, () -> assertThat(world.shop().lag()).hasValue(0));
         world.log(0).append(7);
         world.run(5);
+        world.diagnoseNow();
         assertThat(world.shop().lag()).hasValue(7);
         assertThat(offsets().age().orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(5));
     }
@@ -223,16 +226,19 @@ class LagTest {
 
         consumer.commit(FIRST, 20, "stranger", Errors.UNKNOWN_MEMBER_ID);
         consumer.commitInTransaction(FIRST, 30, 1);
+        world.diagnoseNow();
         assertThat(world.shop().lag()).hasValue(90);
         consumer.endTransaction(1, false, Errors.NONE);
         consumer.endTransaction(1, true, Errors.NONE);
         consumer.commitInTransaction(FIRST, 40, 1);
         consumer.endTransaction(1, true, Errors.PRODUCER_FENCED);
         consumer.endTransaction(2, true, Errors.NONE);
+        world.diagnoseNow();
         assertThat(world.shop().lag()).hasValue(90);
 
         consumer.commitInTransaction(FIRST, 50, 2);
         consumer.endTransaction(2, true, Errors.NONE);
+        world.diagnoseNow();
         assertThat(world.shop().lag()).hasValue(50);
     }
 
@@ -354,6 +360,8 @@ class LagTest {
         var response = new DeleteGroupsResponseData();
         response.results().add(new DeleteGroupsResponseData.DeletableGroupResult().setGroupId(GROUP));
         consumer.exchange(2, new DeleteGroupsRequestData().setGroupsNames(List.of(GROUP)), response);
+        world.diagnoseNow();
+
         assertThat(world.proxy.applications.list()).isEmpty();
     }
 
@@ -458,6 +466,7 @@ class LagTest {
             return threads.getCurrentThreadAllocatedBytes() - before;
         });
         assertThat(allocated.min()).hasValue(0);
+        world.diagnoseNow();
         assertThat(offsets().partitions())
                 .hasSize(partitions)
                 .allSatisfy(each -> assertThat(each.log().orElseThrow().end()).isEqualTo(6));

@@ -35,13 +35,13 @@ class NormalRhythmsTest {
     }
 
     private List<Kind> ignoredKinds() {
-        return world.proxy.applications.ignoredProblems(Simulation.GROUP).stream()
+        return world.proxy.applications.verdictOn(Simulation.GROUP).findings().ignored().stream()
                 .map(Problem::kind)
                 .toList();
     }
 
     private Status status() {
-        return world.proxy.applications.status(world.shop());
+        return world.proxy.applications.verdictOn(Simulation.GROUP).status();
     }
 
     private void runQuietly(int seconds) {
@@ -202,7 +202,8 @@ class NormalRhythmsTest {
             runQuietly(pause - 15);
         }
         assertThat(status()).isEqualTo(Status.HEALTHY);
-        assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
+        assertThat(world.proxy.applications.verdictOn(Simulation.GROUP).isLagNormal())
+                .isTrue();
 
         expectLasting(Kind.STOPPED, pause / 4 + 80);
         assertThat(world.problems().get(0).text()).contains("It usually returns after");
@@ -246,12 +247,14 @@ class NormalRhythmsTest {
         world.input(5);
         runQuietly(30 * MINUTE);
         assertThat(status()).isEqualTo(Status.HEALTHY);
-        assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
+        assertThat(world.proxy.applications.verdictOn(Simulation.GROUP).isLagNormal())
+                .isTrue();
 
         declare(Optional.of(Duration.ofMinutes(5)), Optional.empty());
         expectLasting(Kind.FALLING_BEHIND, 10);
         assertThat(world.problems().get(0).text()).contains("They may wait for 5 min.");
-        assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isFalse();
+        assertThat(world.proxy.applications.verdictOn(Simulation.GROUP).isLagNormal())
+                .isFalse();
 
         consumer.delay = MINUTE;
         world.run(MINUTE);
@@ -267,7 +270,8 @@ class NormalRhythmsTest {
         assertThat(status()).isEqualTo(Status.HEALTHY);
         assertThat(Diagnosis.isStopped(world.shop())).isTrue();
         assertThat(ignoredKinds()).containsExactly(Kind.STOPPED);
-        assertThat(world.proxy.applications.isLagNormal(Simulation.GROUP)).isTrue();
+        assertThat(world.proxy.applications.verdictOn(Simulation.GROUP).isLagNormal())
+                .isTrue();
 
         expectLasting(Kind.STOPPED, 3 * MINUTE);
         assertThat(ignoredKinds()).isEmpty();
@@ -284,7 +288,12 @@ class NormalRhythmsTest {
 
         assertThat(ignoredKinds()).containsExactly(Kind.STOPPED);
         assertThat(status()).isEqualTo(Status.UNKNOWN);
-        assertThat(world.proxy.applications.exportedProblems(Simulation.GROUP)).isEmpty();
+        assertThat(world.proxy
+                        .applications
+                        .verdictOn(Simulation.GROUP)
+                        .findings()
+                        .exported())
+                .isEmpty();
         assertThat(world.proxy.applications.problemCounts()).isEmpty();
 
         declare(Optional.empty(), Optional.empty(), "falling_behind");

@@ -139,9 +139,10 @@ class OffsetBreaksTest {
         world.run(35);
 
         assertThat(world.proxies())
-                .allSatisfy(proxy -> assertThat(proxy.applications.problems(GROUP))
-                        .extracting(Problem::title)
-                        .containsExactly("About 600 records of payments are processed a second time"));
+                .allSatisfy(
+                        proxy -> assertThat(proxy.applications.verdictOn(GROUP).problems())
+                                .extracting(Problem::title)
+                                .containsExactly("About 600 records of payments are processed a second time"));
     }
 
     @Test

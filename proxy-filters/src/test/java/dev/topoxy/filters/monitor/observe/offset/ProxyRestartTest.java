@@ -2,10 +2,11 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import static dev.topoxy.filters.monitor.observe.offset.Simulation.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.Applications.Status;
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
@@ -92,7 +93,12 @@ class ProxyRestartTest {
                 () -> assertThat(world.problems()).singleElement().satisfies(problem -> {
                     assertThat(problem.kind()).isEqualTo(fault.kind);
                     assertThat(problem.since()).isEqualTo(since);
-                    assertThat(world.proxy.applications.wasReportedBefore(GROUP, problem))
+                    assertThat(world.proxy
+                                    .applications
+                                    .verdictOn(GROUP)
+                                    .findings()
+                                    .inherited()
+                                    .contains(problem))
                             .isTrue();
                     assertThat(world.shop()
                                     .offsets()
@@ -125,8 +131,12 @@ class ProxyRestartTest {
         assertThat(world.problems().get(0).since())
                 .isBefore(restart)
                 .isCloseTo(world.now().minusSeconds(age()), within(5, ChronoUnit.SECONDS));
-        assertThat(world.proxy.applications.wasReportedBefore(
-                        GROUP, world.problems().get(0)))
+        assertThat(world.proxy
+                        .applications
+                        .verdictOn(GROUP)
+                        .findings()
+                        .inherited()
+                        .contains(world.problems().get(0)))
                 .isFalse();
     }
 
@@ -139,7 +149,7 @@ class ProxyRestartTest {
         world.restartProxy();
         world.start(0, 1);
         world.run(75);
-        assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.HEALTHY);
+        assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Status.HEALTHY);
 
         world.restartProxy();
         world.run(120, () -> assertThat(kinds()).isEmpty());
@@ -185,7 +195,8 @@ class ProxyRestartTest {
             world.run(
                     600,
                     () -> assertThat(world.proxy.applications.list())
-                            .containsExactly(new Applications.Entry(GROUP, Status.CRITICAL)));
+                            .extracting(Verdict::name, Verdict::status)
+                            .containsExactly(tuple(GROUP, Status.CRITICAL)));
         }
         world.run(1_900);
         assertThat(kinds()).as("after an hour without evidence").isEmpty();
@@ -280,17 +291,20 @@ class ProxyRestartTest {
     @Test
     void a_group_that_only_the_brokers_name_is_marked_until_it_connects() {
         suffer(Fault.STOPPED);
-        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isFalse();
+        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+                .isFalse();
 
         world.restartProxy();
         world.run(90);
-        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isTrue();
+        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+                .isTrue();
         assertThat(world.problems().get(0).text()).contains("has not seen this group use a proxy");
         assertThat(world.proxy.applications.problemCounts()).isEmpty();
 
         world.start(0, 1);
         world.run(10);
-        assertThat(world.proxy.applications.isOnlyListed(GROUP)).isFalse();
+        assertThat(world.proxy.applications.verdictOn(GROUP).sight().isOnlyListed())
+                .isFalse();
     }
 
     @Test

@@ -41,8 +41,11 @@ class SharedOffsetsTest {
     /** Returns the partitions that all proxies together follow and export. */
     private int followed() {
         return world.proxies().stream()
-                .mapToInt(each ->
-                        each.applications.offsetsHere(GROUP).partitions().size())
+                .mapToInt(each -> each.applications
+                        .verdictOn(GROUP)
+                        .offsetsHere()
+                        .partitions()
+                        .size())
                 .sum();
     }
 
@@ -54,6 +57,8 @@ class SharedOffsetsTest {
 
     @Test
     void a_viewer_shows_the_whole_lag_without_a_query() {
+        world.diagnoseNow();
+
         assertThat(world.shop().lag()).hasValue(world.toolLag());
         assertThat(followed()).isEqualTo(2);
         assertThat(world.queries).isZero();

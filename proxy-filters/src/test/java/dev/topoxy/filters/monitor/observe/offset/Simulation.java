@@ -90,6 +90,7 @@ final class Simulation implements BrokerQueries {
     /** The parts of Topoxy that lag passes through. */
     final class Proxy {
         final HeapShare share = new HeapShare("groups", 20_000_000, "Members are missing");
+        final HeapShare verdictsShare = HeapShare.unlimited();
         final GroupRegistry groups = new GroupRegistry(share, Simulation.this::nanos, Simulation.this::now);
         final Fleet fleet = new Fleet(groups, Duration.ofSeconds(10), share, Simulation.this::nanos);
         final FleetExchange exchange = new FleetExchange(
@@ -110,7 +111,7 @@ final class Simulation implements BrokerQueries {
 
             ModelClock clock = Clocks.of(Simulation.this::nanos, Simulation.this::now);
             TrafficSource seen = TrafficSource.sharing(traffic, fleet);
-            ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, seen, mode, share, clock);
+            ClusterOffsets cluster = new ClusterOffsets(offsets, fleet, mode, share, clock);
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)
                     .mode(mode)
@@ -119,6 +120,7 @@ final class Simulation implements BrokerQueries {
                     .discovered(discovered)
                     .exportsDiscovered()
                     .heap(share, share)
+                    .verdictsIn(verdictsShare)
                     .start();
             applications = model.applications();
         }
@@ -200,6 +202,11 @@ final class Simulation implements BrokerQueries {
         return Stream.concat(Stream.of(proxy), peers.stream()).toList();
     }
 
+    /** Diagnoses without letting time pass. That shows what has arrived since the last time, such as answers to its queries. */
+    void diagnoseNow() {
+        proxies().forEach(each -> each.model.diagnose());
+    }
+
     private void share(Proxy sender) {
         FleetLink.send(
                 sender.exchange,
@@ -219,11 +226,11 @@ final class Simulation implements BrokerQueries {
     }
 
     Application shop() {
-        return proxy.applications.find(GROUP).orElseThrow();
+        return proxy.applications.find(GROUP).orElseThrow().application();
     }
 
     List<Problem> problems() {
-        return proxy.applications.problems(GROUP);
+        return proxy.applications.verdictOn(GROUP).problems();
     }
 
     /** Returns the lag as Kafka's tools calculate it. */

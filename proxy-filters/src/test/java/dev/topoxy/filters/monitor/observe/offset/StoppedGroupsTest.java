@@ -36,8 +36,11 @@ class StoppedGroupsTest {
 
     private int followed() {
         return world.proxies().stream()
-                .mapToInt(each ->
-                        each.applications.offsetsHere(GROUP).partitions().size())
+                .mapToInt(each -> each.applications
+                        .verdictOn(GROUP)
+                        .offsetsHere()
+                        .partitions()
+                        .size())
                 .sum();
     }
 
@@ -51,7 +54,7 @@ class StoppedGroupsTest {
         world.run(20);
         world.run(7_500, () -> {
             assertThat(Diagnosis.isStopped(world.shop())).isTrue();
-            assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.UNKNOWN);
+            assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Status.UNKNOWN);
         });
 
         world.start(0, 1);
@@ -65,7 +68,7 @@ class StoppedGroupsTest {
         world.run(75);
         assertThat(world.shop().lag()).hasValue(0);
         assertThat(Diagnosis.isStopped(world.shop())).isTrue();
-        assertThat(world.proxy.applications.status(world.shop())).isEqualTo(Status.UNKNOWN);
+        assertThat(world.proxy.applications.verdictOn(GROUP).status()).isEqualTo(Status.UNKNOWN);
 
         world.log(0).append(700);
         world.run(150);

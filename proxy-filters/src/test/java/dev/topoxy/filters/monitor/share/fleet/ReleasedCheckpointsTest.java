@@ -82,7 +82,7 @@ class ReleasedCheckpointsTest {
         try (var model = TestModel.on(time.newRunner()).descriptions(store).start()) {
             time.advance(Duration.ofSeconds(10));
 
-            assertThat(model.applications().orElseThrow().problems(application))
+            assertThat(model.applications().orElseThrow().verdictOn(application).problems())
                     .singleElement()
                     .satisfies(problem -> {
                         assertThat(problem.kind()).isEqualTo(Problem.Kind.STOPPED);
