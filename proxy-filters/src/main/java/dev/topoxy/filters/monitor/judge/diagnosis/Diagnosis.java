@@ -67,18 +67,22 @@ public final class Diagnosis {
      */
     public static List<Problem> of(Application application, boolean membersKnown) {
         if (application.discovered().isPresent()) {
-            return DISCOVERY_RULES.stream()
-                    .flatMap(rule -> rule.find(application).stream())
-                    .toList();
+            return apply(DISCOVERY_RULES.stream(), application);
         }
         if (!application.observed().isComplete()) {
             // All other rules conclude something from what has not happened.
             return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
         }
-        List<Problem> found = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty())
-                .flatMap(rule -> rule.find(application).stream())
+        Stream<Rule> rules = Stream.concat(RULES.stream(), membersKnown ? MEMBER_RULES.stream() : Stream.empty());
+        return BrokerDiagnosis.withCauses(application, apply(rules, application));
+    }
+
+    /** Returns what some rules find, and the records that wait without their explanation. */
+    private static List<Problem> apply(Stream<Rule> rules, Application application) {
+        List<Problem> found =
+                rules.flatMap(rule -> rule.find(application).stream()).toList();
+        return Stream.concat(found.stream(), WaitingDiagnosis.of(application, found).stream())
                 .toList();
-        return BrokerDiagnosis.withCauses(application, found);
     }
 
     /**
@@ -112,9 +116,7 @@ public final class Diagnosis {
     /** The rate that clients report is the last resort: one busy partition produces it, and so does a retry. */
     private static boolean isKeepingUp(Application application) {
         GroupOffsets offsets = application.offsets();
-        return offsets.partitions().isEmpty()
-                ? application.consumedPerSecond().orElse(0) > 0
-                : offsets.isKeepingUp(application.time());
+        return offsets.partitions().isEmpty() ? application.consumedPerSecond().orElse(0) > 0 : offsets.isKeepingUp();
     }
 
     /** Returns whether there is evidence that no instance has run for about a minute. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,7 +33,7 @@ final class LagDiagnosis {
     /** The subject of a problem with blocked partitions. */
     static final String BLOCKED = "blocked";
 
-    /** Overdue records that are always acceptable. */
+    /** So few overdue records show no trend. */
     private static final int FEW = 20;
 
     /** Part of the lag that counts as nearly all. */
@@ -209,21 +210,17 @@ final class LagDiagnosis {
 
     private boolean isFallingBehind(List<PartitionOffsets> partitions) {
         Trend trend = Trend.sum(partitions).orElseThrow();
-        if (partitions.stream().noneMatch(each -> each.timeliness() == Timeliness.LATE)) {
-            return false;
-        } else if (application.norm().maxDelay().isPresent()) {
-            return Patience.BEHIND.isOverAfter(trend.behind()) && !trend.shrinks();
+        Set<Timeliness> timeliness =
+                partitions.stream().map(PartitionOffsets::timeliness).collect(Collectors.toSet());
+        if (timeliness.contains(Timeliness.LATE_FOR_LONG)) {
+            return trend.consumedPerSecond() > 0 || trend.grows();
         }
         long overdue = partitions.stream()
                 .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
                 .sum();
-        boolean isFarBehind = Patience.FAR_BEHIND.isOverAfter(trend.behind())
-                && overdue
-                        >= trend.consumedPerSecond()
-                                * Patience.FAR_BEHIND.duration().toSeconds();
-        return overdue >= FEW
+        return timeliness.contains(Timeliness.LATE)
                 && Patience.BEHIND.isOverAfter(trend.behind())
-                && (isFarBehind ? !trend.shrinks() : trend.grows());
+                && (application.norm().maxDelay().isPresent() || (overdue >= FEW && trend.grows()));
     }
 
     private void addFallingBehind(List<PartitionOffsets> behind) {
@@ -303,7 +300,7 @@ final class LagDiagnosis {
         return partitions.stream().mapToLong(PartitionOffsets::leastLag).sum();
     }
 
-    private static String waiting(long records) {
+    static String waiting(long records) {
         return HumanReadable.plural(records, "record") + (records == 1 ? " waits" : " wait");
     }
 

@@ -35,7 +35,7 @@ record MainActivity(String thread, Activity activity, OptionalInt broker) {
     static MainActivity ofMember(Application application, Optional<String> member, Instant since) {
         Duration minutes = Duration.between(since, application.time()).truncatedTo(ChronoUnit.MINUTES);
         Instant to = minutes.isZero() ? application.time() : since.plus(minutes);
-        Instant from = Collections.max(List.of(since, to.minus(Patience.TREND.duration())));
+        Instant from = Collections.max(List.of(since, to.minus(Patience.WAITING.duration())));
         return ofBusiest(
                 application, thread -> member.isEmpty() || thread.member().equals(member), from, to);
     }

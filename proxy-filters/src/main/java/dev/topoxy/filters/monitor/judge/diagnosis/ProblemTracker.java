@@ -7,7 +7,6 @@ import dev.topoxy.filters.monitor.judge.diagnosis.ProblemHistory.Entry;
 import dev.topoxy.filters.monitor.judge.diagnosis.ProblemHistory.Origin;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
-import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
@@ -176,18 +175,7 @@ public final class ProblemTracker {
 
     /** Returns whether an application works, and this proxy has run long enough to tell. */
     public boolean evidentlyWorks(Application application) {
-        return Diagnosis.isWorking(application) && !mayHaveFallenBehind(application.offsets());
-    }
-
-    /** Records that were overdue at the start are no problem until the rules have had the time to measure their trend. */
-    private boolean mayHaveFallenBehind(GroupOffsets offsets) {
-        Duration watched = uptime().minus(Patience.COMMIT.duration());
-        boolean wereThere = offsets.overdue().orElse(0) > 0
-                && offsets.age().filter(age -> age.compareTo(watched) >= 0).isPresent();
-        boolean shrinks = Trend.sum(offsets.partitions()).filter(Trend::shrinks).isPresent();
-        return wereThere
-                && !(shrinks ? Patience.TREND : Patience.FAR_BEHIND)
-                        .isOverAfter(watched.minus(Patience.OVERDUE.duration()));
+        return Diagnosis.isWorking(application);
     }
 
     /** Returns the time of the diagnosis after the last verdict. An earlier start would contradict that verdict. */

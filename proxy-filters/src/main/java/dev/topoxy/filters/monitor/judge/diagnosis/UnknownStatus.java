@@ -1,14 +1,19 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.GroupOffsets;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.MemberState;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Explains why an application without a problem is not known to be healthy. */
 public final class UnknownStatus {
@@ -22,14 +27,45 @@ public final class UnknownStatus {
                 .whyIncomplete()
                 .or(() -> Optional.of("A proxy was paused, and Topoxy is catching up.")
                         .filter(any -> Diagnosis.followsPause(application)))
-                .or(() -> noMember(application))
+                .or(() -> obstacle(application, offsets))
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)
-                // The status is that of the last diagnosis, which may be a few seconds older than this snapshot.
                 .orElse(
                         offsets.partitions().isEmpty()
                                 ? "Topoxy does not know yet which partitions the application reads."
                                 : "Topoxy has not confirmed yet that all partitions are current.");
+    }
+
+    /** Returns what evidently keeps the application from reading some partitions. */
+    static Optional<String> obstacle(Application application, GroupOffsets partitions) {
+        if (!partitions.in(PartitionState.RESTORING).isEmpty()
+                || application.restores().isStarting()) {
+            return Optional.of("Restoring state.");
+        }
+        return noMember(application)
+                .or(() -> Stream.of(rebalance(application), silence(application))
+                        .flatMap(Optional::stream)
+                        .reduce((one, next) -> one + " " + next));
+    }
+
+    private static Optional<String> rebalance(Application application) {
+        return members(application, MemberState.JOINING)
+                .flatMap(member -> member.joiningSince().stream())
+                .min(Comparator.naturalOrder())
+                .map(since ->
+                        "Rebalancing for " + HumanReadable.duration(Duration.between(since, application.time())) + ".");
+    }
+
+    private static Optional<String> silence(Application application) {
+        return members(application, MemberState.SILENT)
+                .min(Comparator.comparing(Member::lastSeen))
+                .map(member -> member.instance() + " has sent no heartbeat for "
+                        + HumanReadable.duration(Duration.between(member.lastSeen(), application.time()))
+                        + ", and the group waits for it until its session.timeout.ms is over.");
+    }
+
+    private static Stream<Member> members(Application application, MemberState state) {
+        return application.membership().members().stream().filter(member -> application.stateOf(member) == state);
     }
 
     private static Optional<String> noMember(Application application) {
@@ -50,7 +86,7 @@ public final class UnknownStatus {
     }
 
     private static Optional<String> notCurrent(GroupOffsets offsets) {
-        String states = offsets.only(each -> each.state() != PartitionState.CURRENT).byState().entrySet().stream()
+        String states = offsets.only(each -> !each.isKeepingUp()).byState().entrySet().stream()
                 .map(each -> clause(each.getValue(), each.getKey()))
                 .collect(Collectors.joining("; "));
         String why = offsets.in(PartitionState.UNKNOWN).stream()

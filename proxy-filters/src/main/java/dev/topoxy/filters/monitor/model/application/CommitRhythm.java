@@ -20,7 +20,7 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
                 waits.isKnown() ? waits.usual() : Patience.COMMIT.orLonger(waits.longest()),
                 waits.isKnown(),
                 // A consumer may leave its last records uncommitted until more arrive, which can take hours.
-                Collections.min(List.of(longest, Patience.FIRST_COMMITS.duration())));
+                Collections.min(List.of(longest, Patience.BUSY.duration())));
     }
 
     /** Returns whether the group keeps fetching between commits that are too far apart to show its rate. */
@@ -46,7 +46,7 @@ record CommitRhythm(Duration usualWait, boolean isKnown, Duration waitWhileFetch
      */
     Duration blockedAfter(boolean keepsFetching) {
         if (keepsFetching && !isKnown) {
-            return Patience.FIRST_COMMITS.orLonger(usualWait.multipliedBy(2));
+            return Patience.BUSY.orLonger(usualWait.multipliedBy(2));
         }
         Duration wait = keepsFetching ? Collections.max(List.of(usualWait, waitWhileFetching)) : usualWait;
         return Patience.BLOCKED.orLonger(wait.multipliedBy(2).plus(Application.INTERVAL));

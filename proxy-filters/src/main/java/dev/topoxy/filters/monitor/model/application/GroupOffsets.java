@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -27,7 +26,8 @@ import java.util.stream.Stream;
  * @param isShareGroup whether its members share partitions. The end minus its lag then stands for the committed offset.
  * @param commitInterval the time within which it usually commits; at least 30 s
  * @param usualPause how long it stays away after a run, if it is a job that has finished its latest one
- * @param lastStall the latest period that is over in which records waited for longer than that
+ * @param learned sentences about what Topoxy has learned to be normal for it
+ * @param lastStall the latest period that is over in which records waited for longer than a commit interval
  * @param lastReset last time at which a tool set its offsets
  * @param runsElsewhere whether the brokers show members or commits, although no live member uses a proxy
  * @param isEmptyAtBrokers whether the brokers have said that it has no members, since it last read
@@ -42,6 +42,7 @@ public record GroupOffsets(
         boolean isShareGroup,
         Duration commitInterval,
         Optional<Duration> usualPause,
+        List<String> learned,
         Optional<Stalled> lastStall,
         Optional<Instant> lastReset,
         boolean runsElsewhere,
@@ -63,6 +64,7 @@ public record GroupOffsets(
             false,
             Duration.ZERO,
             Optional.empty(),
+            List.of(),
             Optional.empty(),
             Optional.empty(),
             false,
@@ -100,6 +102,7 @@ public record GroupOffsets(
                 isShareGroup,
                 commitInterval,
                 usualPause,
+                learned,
                 lastStall,
                 lastReset,
                 runsElsewhere,
@@ -222,7 +225,7 @@ public record GroupOffsets(
         return PartitionOffsets.Trend.sum(ofMember)
                 .map(trend -> new PartitionOffsets.Trend(
                         trend.behind(), trend.arrivingPerSecond() + arrivingInOthers, trend.consumedPerSecond()))
-                .filter(trend -> trend.shrinks() && trend.consumedPerSecond() > 0)
+                .filter(PartitionOffsets.Trend::shrinks)
                 .map(trend -> Duration.ofSeconds(
                         (long) Math.ceil(records / (trend.consumedPerSecond() - trend.arrivingPerSecond()))));
     }
@@ -237,31 +240,7 @@ public record GroupOffsets(
     }
 
     /** Returns whether all partitions are current, catch up, or have their normal delay. */
-    public boolean isKeepingUp(Instant now) {
-        Map<Optional<String>, List<PartitionOffsets>> byMember =
-                partitions.stream().collect(Collectors.groupingBy(PartitionOffsets::member));
-        return isCurrentOrBehind() && byMember.values().stream().allMatch(ofMember -> catchUp(ofMember, now));
-    }
-
-    /** A member may work off one partition after another, so its partitions only count together. */
-    private boolean catchUp(List<PartitionOffsets> ofMember, Instant now) {
-        Instant recently = now.minus(blockedAfter());
-        boolean areMeasured = ofMember.stream()
-                .allMatch(each -> each.state() == PartitionState.CURRENT
-                        || each.trend().isPresent()
-                        || each.commit()
-                                .filter(PartitionOffsets.Commit::advanced)
-                                .isPresent());
-        boolean advances = ofMember.stream()
-                .flatMap(each -> each.commit().stream())
-                .anyMatch(commit -> commit.advanced() && commit.since().isAfter(recently));
-        return ofMember.stream()
-                        .allMatch(each -> each.state() == PartitionState.CURRENT
-                                || each.timeliness() == PartitionOffsets.Timeliness.ON_TIME)
-                || (areMeasured
-                        && advances
-                        && PartitionOffsets.Trend.sum(ofMember)
-                                .filter(PartitionOffsets.Trend::grows)
-                                .isEmpty());
+    public boolean isKeepingUp() {
+        return isKnown(PartitionOffsets::isKeepingUp);
     }
 }

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,13 +29,8 @@ final class GroupProgress {
 
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
-    private final UsualDuration commitWaits;
-    private final UsualDuration waitsWhileFetching;
-    private final Map<String, UsualDelay> delays = new HashMap<>();
+    private Habits habits = new Habits();
     private JobSchedule schedule = JobSchedule.NONE;
-
-    /** Those of topics that the group has not been seen to read since the start. */
-    private final Map<String, UsualDelay> restoredDelays = new HashMap<>();
 
     private PartitionPasts pasts = new PartitionPasts();
     private boolean hasHadMembers;
@@ -61,23 +54,24 @@ final class GroupProgress {
             Supplier<Map<TopicPartition, Long>> undated) {}
 
     /** The milliseconds for which records had waited for a commit, while they were read and while they were fetched. */
-    private record Wait(long whileReading, long whileFetching) {}
+    private record Wait(long whileReading, long whileFetching, boolean wasBlocked) {
 
-    GroupProgress(long now) {
-        this(now, new UsualDuration(), new UsualDuration());
+        Wait max(Wait other) {
+            return new Wait(
+                    Math.max(whileReading, other.whileReading),
+                    Math.max(whileFetching, other.whileFetching),
+                    wasBlocked || other.wasBlocked);
+        }
     }
 
-    private GroupProgress(long createdAt, UsualDuration commitWaits, UsualDuration waitsWhileFetching) {
-        this.createdAt = createdAt;
-        this.commitWaits = commitWaits;
-        this.waitsWhileFetching = waitsWhileFetching;
+    GroupProgress(long now) {
+        createdAt = now;
     }
 
     /** Returns a copy, which a reader can update without changing what the next diagnosis finds. */
     synchronized GroupProgress copy() {
-        GroupProgress copy = new GroupProgress(createdAt, commitWaits.copy(), waitsWhileFetching.copy());
-        copy.delays.putAll(delays);
-        copy.restoredDelays.putAll(restoredDelays);
+        GroupProgress copy = new GroupProgress(createdAt);
+        copy.habits = habits.copy();
         copy.schedule = schedule;
         partitions.forEach((name, progress) -> copy.partitions.put(name, progress.copy()));
         copy.stalledFrom = stalledFrom;
@@ -97,7 +91,9 @@ final class GroupProgress {
         addPast(saved.waiting());
         committedBeforeStart = saved.commits();
         saved.normalDelays()
-                .forEach((topic, normal) -> restoredDelays.put(topic, UsualDelay.withNormal(normal, now.millis())));
+                .forEach(
+                        (topic, normal) -> habits.restore(new Habit(Habit.Kind.DELAY, topic, normal, now.wall()), now));
+        saved.habits().forEach(habit -> habits.restore(habit, now));
         saved.job().ifPresent(job -> schedule = job.schedule(now));
     }
 
@@ -108,15 +104,14 @@ final class GroupProgress {
 
     /** Returns what a checkpoint must keep, or empty if no offset is known. */
     synchronized Optional<SavedProgress> toSave(Uptime now) {
-        Map<String, Duration> normalDelays = new TreeMap<>();
-        delays.forEach((topic, usual) -> normalDelays.put(topic, usual.normal()));
         return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
                 ? Optional.of(new SavedProgress(
                         hasHadMembers,
                         isShareGroup,
                         commits,
                         pasts.toSave(partitions, now).toList(),
-                        normalDelays,
+                        Map.of(),
+                        habits.list(now),
                         SavedProgress.Job.of(schedule, now)))
                 : Optional.empty();
     }
@@ -135,20 +130,26 @@ final class GroupProgress {
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
         partitions.keySet().retainAll(read.stream().map(ReadPartition::name).collect(Collectors.toSet()));
 
-        selectDelays(read.stream().map(each -> each.facts().topic()).collect(Collectors.toSet()));
-
-        CommitRhythm rhythm = CommitRhythm.of(commitWaits, waitsWhileFetching);
+        habits.expire(group.now().millis());
+        CommitRhythm rhythm = habits.rhythm();
         List<Wait> waits = new ArrayList<>();
         List<PartitionFigures> figures = read.stream()
                 .map(each -> update(each, group, rhythm, waits::add))
                 .toList();
-        waits.stream().mapToLong(Wait::whileReading).max().ifPresent(commitWaits::add);
-        waits.stream().mapToLong(Wait::whileFetching).max().ifPresent(waitsWhileFetching::add);
-        schedule = schedule.after(
-                read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
-                group.observedUntil(),
-                // What had waited at the start of the first run is unknown.
-                time -> time <= createdAt || figures.stream().allMatch(each -> each.isProcessedUntil(time)));
+        waits.stream()
+                .reduce(Wait::max)
+                .ifPresent(wait -> habits.committed(
+                        wait.whileReading, wait.whileFetching, wait.wasBlocked, group.observedUntil()));
+        // A Streams application is meant to run all the time, unless its operator says otherwise.
+        schedule = group.isStreams()
+                ? JobSchedule.NONE
+                : schedule.after(
+                        read.stream().mapToLong(ReadPartition::readAt).max().orElse(Uptime.NEVER),
+                        group.observedUntil(),
+                        // What had waited at the start of the first run is unknown.
+                        start -> group.hasEndedCleanly()
+                                && (start <= createdAt
+                                        || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
 
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
@@ -174,21 +175,24 @@ final class GroupProgress {
         if (uncommittedSince != Uptime.NEVER
                 && group.lastCommitOfReader(partition.facts()).isPresent()) {
             // Until now, its fetches have counted as progress.
-            waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0));
+            waits.accept(new Wait(Math.max(0, group.observedUntil() - uncommittedSince), 0, false));
         }
         if (move == Move.ADVANCED) {
+            long patience = rhythm.blockedAfter(fetchedSince != Uptime.NEVER).toMillis();
             if (position.isCommit()) {
-                waits.accept(new Wait(untilMove(progress, unprocessedSince), untilMove(progress, fetchedSince)));
+                long unprocessed = untilMove(progress, unprocessedSince);
+                long fetched = untilMove(progress, fetchedSince);
+                waits.accept(new Wait(unprocessed, fetched, unprocessed >= patience));
             }
             Duration waited = Duration.ofMillis(waitingSince == Uptime.NEVER ? 0 : progress.movedAt() - waitingSince);
             if (waited.compareTo(rhythm.interval()) > 0) {
                 stalledFrom = waitingSince < stalledTo ? Math.min(stalledFrom, waitingSince) : waitingSince;
                 stalledTo = Math.max(stalledTo, progress.movedAt());
             }
-            if (waited.compareTo(rhythm.blockedAfter(fetchedSince != Uptime.NEVER)) >= 0) {
-                // The time of the stall says nothing about how fast the group catches up.
-                progress.measureAnew();
-            } else if (waited.compareTo(rhythm.blockedAfter(false)) >= 0) {
+            long stood = untilMove(progress, waitingSince);
+            if (stood >= patience) {
+                progress.resume();
+            } else if (stood >= rhythm.blockedAfter(false).toMillis()) {
                 // It may only commit rarely, so what its fetches show stays true.
                 progress.positions().clear();
             }
@@ -198,60 +202,69 @@ final class GroupProgress {
         // The next sample of the log forgets when the processed records have arrived.
         OptionalLong delay =
                 move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
-        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm);
+        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, habits);
+        String topic = partition.facts().topic();
         figures.noteConditions(move);
         if (delay.isPresent()
                 && figures.trend().filter(PartitionOffsets.Trend::grows).isEmpty()) {
-            noteDelay(partition.facts().topic(), delay.getAsLong(), progress.movedAt());
+            habits.processed(topic, delay.getAsLong(), progress.movedAt());
         }
+        partition
+                .facts()
+                .fetch()
+                .flatMap(progress::takeCommittedTransaction)
+                .ifPresent(ended -> habits.transactionCommitted(topic, ended.from(), ended.to()));
         pasts.applyTo(progress, partition.name(), group);
         return figures;
     }
 
-    /** Keeps the delays of the topics that the group reads, and takes up those that were restored. */
-    private void selectDelays(Set<String> topics) {
-        delays.keySet().retainAll(topics);
-        topics.forEach(topic ->
-                Optional.ofNullable(restoredDelays.remove(topic)).ifPresent(usual -> delays.put(topic, usual)));
-    }
-
+    /** Returns for how long a condition had held before a move, while the member made no progress elsewhere either. */
     private static long untilMove(PartitionProgress progress, long since) {
-        return since == Uptime.NEVER ? 0 : Math.max(0, progress.movedAt() - since);
+        return since == Uptime.NEVER
+                ? 0
+                : Math.max(0, progress.movedAt() - Math.max(since, progress.memberAdvancedAt()));
     }
 
-    private void noteDelay(String topic, long waited, long now) {
-        delays.compute(topic, (same, usual) -> usual == null ? UsualDelay.of(waited, now) : usual.after(waited, now));
+    private List<PartitionAssessment> assess(
+            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean runsElsewhere) {
+        TimelinessAssessment timeliness = new TimelinessAssessment(group, rhythm, schedule.usualPause());
+        List<PartitionAssessment> judged = new ArrayList<>();
+        all.stream()
+                .collect(Collectors.groupingBy(each -> each.partition().memberId()))
+                .forEach((member, own) -> {
+                    long advancedAt = own.stream()
+                            .mapToLong(each -> each.progress().advancedAt())
+                            .max()
+                            .orElseThrow();
+                    own.stream()
+                            .map(PartitionFigures::progress)
+                            .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
+                    timeliness
+                            .of(own)
+                            .forEach((each, present) -> judged.add(new PartitionAssessment(
+                                    each,
+                                    group,
+                                    rhythm,
+                                    runsElsewhere,
+                                    each.progress().count(present, group))));
+                });
+        return judged;
     }
 
-    private Optional<Duration> normalDelay(String topic, GroupSituation group) {
-        return group.application()
-                .norm()
-                .maxDelay()
-                .or(() -> Optional.ofNullable(delays.get(topic)).map(UsualDelay::normal));
+    private List<String> learned(Uptime now) {
+        Optional<String> job = schedule.usualPause()
+                .map(pause -> "It is a job that pauses for about " + HumanReadable.duration(pause) + ".");
+        return Stream.concat(
+                        job.stream(),
+                        habits.list(now).stream().filter(Habit::isUnusual).map(Habit::sentence))
+                .toList();
     }
 
     private GroupOffsets snapshot(
             List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean isCut) {
-        Map<String, Long> advancedAt = all.stream()
-                .collect(Collectors.toMap(
-                        each -> each.partition().memberId(),
-                        each -> each.progress().advancedAt(),
-                        Math::max));
+
         boolean runsElsewhere = runsElsewhere(all, group, rhythm);
-        List<PartitionAssessment> judged = all.stream()
-                .map(each -> {
-                    long memberAdvancedAt = each.partition().member().isPresent()
-                            ? advancedAt.getOrDefault(each.partition().memberId(), Uptime.NEVER)
-                            : each.progress().advancedAt();
-                    return new PartitionAssessment(
-                            each,
-                            group,
-                            rhythm,
-                            memberAdvancedAt,
-                            runsElsewhere,
-                            normalDelay(each.partition().facts().topic(), group));
-                })
-                .toList();
+        List<PartitionAssessment> judged = assess(all, group, rhythm, runsElsewhere);
         GroupFacts facts = group.facts();
         Uptime now = group.now();
         Optional<String> whyIncomplete =
@@ -267,6 +280,7 @@ final class GroupProgress {
                 group.isShareGroup(),
                 rhythm.interval(),
                 schedule.usualPause(),
+                learned(now),
                 now.toOptional(stalledTo).map(to -> new GroupOffsets.Stalled(now.toInstant(stalledFrom), to)),
                 now.toOptional(resetAt),
                 runsElsewhere,

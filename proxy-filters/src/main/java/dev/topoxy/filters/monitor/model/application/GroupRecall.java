@@ -100,7 +100,7 @@ final class GroupRecall {
      * its start. Their timestamps then say nothing about how late the group is.
      */
     void askForAges(String group, GroupProgress.Result result) {
-        if (!Patience.FAR_BEHIND.isOverAfter(uptime()) && !tracker.isOnlyListed(group)) {
+        if (!Patience.WAITING.isOverAfter(uptime().dividedBy(2)) && !tracker.isOnlyListed(group)) {
             tracker.arrivals().request(group, result.undated().get());
         }
     }

@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.model.application;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
@@ -49,7 +50,7 @@ final class GroupSituation {
                         .anyMatch(each ->
                                 each.committed() >= 0 || each.committer().isPresent())
                 || members.stream().anyMatch(member -> member.tasks().isPresent())
-                || application.membership().kind().equals(Optional.of(GroupKind.STREAMS));
+                || isStreams();
         memberStates = members.stream().map(application::stateOf).collect(Collectors.toSet());
         restores = application.restores().of(Restore.Role.ACTIVE);
     }
@@ -114,6 +115,18 @@ final class GroupSituation {
 
     boolean hasLiveMembers() {
         return memberStates.stream().anyMatch(MemberState::isAlive);
+    }
+
+    /** Returns whether no member is left, and the last one did not merely fall silent. */
+    boolean hasEndedCleanly() {
+        return !hasMembers()
+                && application.membership().rebalances().stream()
+                        .limit(1)
+                        .noneMatch(last -> last.cause() == Rebalance.Cause.TIMED_OUT);
+    }
+
+    boolean isStreams() {
+        return application.membership().kind().equals(Optional.of(GroupKind.STREAMS));
     }
 
     boolean isRebalancing() {

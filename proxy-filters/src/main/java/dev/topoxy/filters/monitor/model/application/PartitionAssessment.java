@@ -33,32 +33,28 @@ final class PartitionAssessment {
     private final GroupSituation group;
     private final CommitRhythm rhythm;
     private final Optional<Backlog> backlog;
-    private final Duration memberWithoutProgress;
+
     private final boolean groupRunsElsewhere;
-    private final Optional<Duration> normalDelay;
+    private final PartitionOffsets.Timeliness timeliness;
 
     /**
      * Creates the assessment.
      *
-     * @param memberAdvancedAt the last progress of the partition's member in any of its partitions
      * @param groupRunsElsewhere whether the group runs, although no live member uses a proxy
-     * @param normalDelay how long the records of the topic may wait, if that was declared or has been learned
      */
     PartitionAssessment(
             PartitionFigures figures,
             GroupSituation group,
             CommitRhythm rhythm,
-            long memberAdvancedAt,
             boolean groupRunsElsewhere,
-            Optional<Duration> normalDelay) {
+            PartitionOffsets.Timeliness timeliness) {
         this.figures = figures;
         this.facts = figures.partition().facts();
         this.group = group;
         this.rhythm = rhythm;
         this.backlog = figures.backlog();
-        this.memberWithoutProgress = Duration.ofMillis(group.observedUntil() - memberAdvancedAt);
         this.groupRunsElsewhere = groupRunsElsewhere;
-        this.normalDelay = normalDelay;
+        this.timeliness = timeliness;
     }
 
     private PartitionState state() {
@@ -106,8 +102,9 @@ final class PartitionAssessment {
         return group.isCurrent(figures.commitKnownAt())
                 && figures.hasRecordsForCertain()
                 && figures.unprocessedFor().compareTo(patience) >= 0
-                && memberWithoutProgress.compareTo(patience) >= 0
-                && figures.ageMillis() >= normalDelay.orElse(Duration.ZERO).toMillis();
+                && figures.memberWithoutProgress().compareTo(patience) >= 0
+                && figures.ageMillis()
+                        >= figures.normalDelay().orElse(Duration.ZERO).toMillis();
     }
 
     private boolean isHeld() {
@@ -117,11 +114,9 @@ final class PartitionAssessment {
     }
 
     private boolean isRead() {
-        return figures.hasLiveMember() ? figures.hasBegunToRead() : figures.isReadWithoutMember() || memberCommits();
-    }
-
-    private boolean memberCommits() {
-        return memberWithoutProgress.compareTo(rhythm.blockedAfter(false)) < 0;
+        return figures.hasLiveMember()
+                ? figures.hasBegunToRead()
+                : figures.isReadWithoutMember() || figures.memberCommits();
     }
 
     private String whyUnknown() {
@@ -179,8 +174,8 @@ final class PartitionAssessment {
                                 : OptionalDouble.empty())
                 .arrivingPerSecond(figures.arrivingPerSecond())
                 .eventDelay(figures.eventDelay())
-                .trend(memberCommits() || figures.advancesByFetches() ? figures.trend() : Optional.empty())
-                .timeliness(figures.timeliness(normalDelay))
+                .trend(figures.memberAdvances() ? figures.trend() : Optional.empty())
+                .timeliness(timeliness)
                 .blockage(
                         state == PartitionState.BLOCKED
                                 ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))

@@ -2,7 +2,6 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Backlog;
-import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Trend;
 import dev.topoxy.filters.monitor.model.application.PartitionProgress.Condition;
 import dev.topoxy.filters.monitor.model.application.PartitionProgress.Move;
@@ -28,19 +27,22 @@ final class PartitionFigures {
     private final PartitionProgress progress;
     private final GroupSituation group;
     private final CommitRhythm rhythm;
+    private final Habits habits;
 
     PartitionFigures(
             ReadPartition partition,
             Position position,
             PartitionProgress progress,
             GroupSituation group,
-            CommitRhythm rhythm) {
+            CommitRhythm rhythm,
+            Habits habits) {
         this.partition = partition;
         this.facts = partition.facts();
         this.position = position;
         this.progress = progress;
         this.group = group;
         this.rhythm = rhythm;
+        this.habits = habits;
     }
 
     /** Records which conditions hold after a move. All other methods rely on that. */
@@ -110,9 +112,9 @@ final class PartitionFigures {
                 && stalled().compareTo(rhythm.blockedAfter(true)) < 0;
     }
 
-    /** Returns whether the group has fetched new records lately, and may not be due to commit them. */
-    boolean advancesByFetches() {
-        return fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0;
+    /** Returns whether its member commits, or fetches new records and may not be due to commit them. */
+    boolean memberAdvances() {
+        return memberCommits() || (fetchesShowProgress() && fetchedPerSecond().orElse(0) > 0);
     }
 
     /** Returns whether a group that commits rarely has stopped fetching, which leaves no sign of its progress. */
@@ -226,11 +228,24 @@ final class PartitionFigures {
 
     /** Returns the age from which an open transaction holds back the partition. */
     Duration transactionPatience() {
-        return Patience.TRANSACTION.orLonger(progress.usualTransaction().multipliedBy(2));
+        return habits.transactionPatience(facts.topic());
+    }
+
+    Optional<Duration> normalDelay() {
+        return habits.normalDelay(facts.topic(), group.application().norm());
+    }
+
+    /** Returns for how long its member has committed in none of its partitions. */
+    Duration memberWithoutProgress() {
+        return Duration.ofMillis(group.observedUntil() - progress.memberAdvancedAt());
+    }
+
+    boolean memberCommits() {
+        return memberWithoutProgress().compareTo(rhythm.blockedAfter(false)) < 0;
     }
 
     /** Compares the position with the end at the time of the last commit, which takes the sawtooth out of the lag. */
-    private long overdue(Duration delay) {
+    long overdue(Duration delay) {
         return arrivedBefore(Math.max(progress.advancedAt(), commitDue()), delay, progress.offset());
     }
 
@@ -240,7 +255,7 @@ final class PartitionFigures {
     }
 
     /** Returns the overdue records that show a slow reader, and not merely a rare commit. */
-    private long behind(Duration delay) {
+    long behind(Duration delay) {
         if (!fetchesShowProgress()) {
             return overdue(delay);
         }
@@ -270,7 +285,7 @@ final class PartitionFigures {
     }
 
     /** Returns whether the oldest waiting record was there before the partition was first seen. */
-    private boolean isAgeUnknown() {
+    boolean isAgeUnknown() {
         return recordsBefore(progress.firstEnd()) > 0;
     }
 
@@ -279,22 +294,19 @@ final class PartitionFigures {
         return arrivedBefore(time, Duration.ZERO, progress.offset()) <= Position.LIKELY_MARKERS;
     }
 
-    /**
-     * Compares the wait of the records with the delay that is normal for their topic.
-     *
-     * @param normal empty if none was declared, and none has been learned yet
-     */
-    Timeliness timeliness(Optional<Duration> normal) {
-        if (normal.isEmpty()) {
-            return mayBeConstantDelay() ? Timeliness.UNKNOWN : Timeliness.LATE;
-        } else if (Duration.ofMillis(ageMillis()).compareTo(normal.get()) < 0) {
-            return isAgeUnknown() ? Timeliness.UNKNOWN : Timeliness.ON_TIME;
-        }
-        return !normal.get().isZero() && behind(normal.get()) == 0 ? Timeliness.ON_TIME : Timeliness.LATE;
+    /** Returns whether records have arrived in a partition that a running group has never fetched or committed. */
+    boolean growsUnread(Duration delay) {
+        return group.commits()
+                && group.hasLiveMembers()
+                && facts.commit().isPresent()
+                && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd() > Position.LIKELY_MARKERS;
     }
 
-    /** Returns whether the backlog has kept its size since it was first seen, and is not too old for that. */
-    private boolean mayBeConstantDelay() {
+    /** Returns whether no delay is known yet, and the backlog has kept its size since it was first seen. */
+    boolean mayBeConstantDelay() {
+        if (normalDelay().isPresent() || !memberAdvances() || progress.offset() < 0) {
+            return false;
+        }
         // The end at the last commit takes the sawtooth out of the growth.
         long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
                 ? readableEnd()
@@ -302,12 +314,11 @@ final class PartitionFigures {
         long arrived = Math.max(0, end - progress.firstEnd());
         long processed = Math.max(0, progress.offset() - progress.firstOffset());
         double perSecond = Math.max(
-                growthPerSecond(Patience.TREND.duration().toMillis()).orElse(0),
+                growthPerSecond(Patience.WAITING.duration().toMillis()).orElse(0),
                 progressPerSecond().orElse(0));
         return arrived - processed <= BEYOND_CHANCE * Math.sqrt((double) (arrived + processed))
-                && (perSecond == 0
-                        || records()
-                                < perSecond * Patience.USUAL_DELAY.duration().toSeconds());
+                && (perSecond == 0 ? ageMillis() / 1e3 : records() / perSecond)
+                        < Patience.USUAL_DELAY.duration().toSeconds();
     }
 
     /** Returns whether the group has stood before records since they were first seen, and so perhaps for much longer. */
@@ -335,6 +346,12 @@ final class PartitionFigures {
                 || progress.ends().at(progress.since(Condition.WAITING)) < readableEnd();
     }
 
+    /** Returns whether what waits may be markers or aborted records, which only a fetch tells apart. */
+    boolean mayBeNoRecords() {
+        boolean fetchWouldBeSeen = areCommitsSeen() || group.isRebalancing();
+        return mayBeMarkers() || !(hasRecordsForCertain() || fetchWouldBeSeen);
+    }
+
     Optional<Backlog> backlog() {
         return minimumBacklog().filter(any -> isCurrent());
     }
@@ -347,7 +364,7 @@ final class PartitionFigures {
                         progress.offset(),
                         records(),
                         mayBeMarkers ? 0 : Math.max(overdue(Duration.ZERO), behind(Duration.ZERO)),
-                        Duration.ofMillis(ageMillis()),
+                        Duration.ofMillis(Math.max(ageMillis(), transactionAge().toMillis())),
                         stalled(),
                         mayBeMarkers))
                 : Optional.empty();
@@ -436,12 +453,25 @@ final class PartitionFigures {
     }
 
     /**
-     * Returns the recent rates while records are overdue. The older they are, the longer the input is averaged. That
-     * bridges the lulls between bursts, and leaves out the one burst that the group is working off.
+     * The older the waiting records are, the longer the input is averaged. That bridges the lulls between bursts, and
+     * leaves out the one burst that the group is working off.
      */
+    private OptionalDouble averageInputPerSecond() {
+        return growthPerSecond(
+                Math.min(Patience.WAITING.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3)));
+    }
+
+    /** Returns the recent rates, with the worst case for one that is unknown. */
+    Trend provenRates() {
+        return new Trend(
+                Duration.ZERO,
+                averageInputPerSecond().orElse(Double.POSITIVE_INFINITY),
+                workedOffPerSecond().orElse(0));
+    }
+
+    /** Returns the recent rates while records are overdue. */
     Optional<Trend> trend() {
-        long window = Math.min(Patience.TREND.duration().toMillis(), Math.max(SHORTEST_TREND_MS, ageMillis() / 3));
-        OptionalDouble arriving = growthPerSecond(window);
+        OptionalDouble arriving = averageInputPerSecond();
         OptionalDouble consumed = workedOffPerSecond();
         return progress.holds(Condition.OVERDUE) && arriving.isPresent() && consumed.isPresent()
                 ? Optional.of(new Trend(

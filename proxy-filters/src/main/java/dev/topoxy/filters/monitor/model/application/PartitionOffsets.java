@@ -102,12 +102,14 @@ public record PartitionOffsets(
 
         /** Returns the trend of several partitions together, if any has one. */
         public static Optional<Trend> sum(List<PartitionOffsets> partitions) {
-            return partitions.stream()
-                    .flatMap(each -> each.trend.stream())
-                    .reduce((one, other) -> new Trend(
-                            Collections.max(List.of(one.behind, other.behind)),
-                            one.arrivingPerSecond + other.arrivingPerSecond,
-                            one.consumedPerSecond + other.consumedPerSecond));
+            return partitions.stream().flatMap(each -> each.trend.stream()).reduce(Trend::plus);
+        }
+
+        Trend plus(Trend other) {
+            return new Trend(
+                    Collections.max(List.of(behind, other.behind)),
+                    arrivingPerSecond + other.arrivingPerSecond,
+                    consumedPerSecond + other.consumedPerSecond);
         }
 
         /** Returns whether more records arrive than are processed. */
@@ -117,16 +119,20 @@ public record PartitionOffsets(
 
         /** Returns whether more records are processed than arrive. */
         public boolean shrinks() {
-            return consumedPerSecond >= arrivingPerSecond * FASTER;
+            return consumedPerSecond > arrivingPerSecond * FASTER;
         }
     }
 
     /** How the wait of records compares with the delay that was declared or learned for their topic. */
     public enum Timeliness {
         ON_TIME,
-        /** They wait for longer, or their topic has no normal delay. */
+        /** They wait for longer, but their member processes more than arrives. */
+        CATCHING_UP,
+        /** They wait for longer, and nothing shows that they are being caught up. */
         LATE,
-        /** They were there before Topoxy saw the partition, and may be on time. */
+        /** They have been late for {@link Patience#WAITING}, which is always a problem. */
+        LATE_FOR_LONG,
+        /** Their offsets or their age are unknown, or the rhythm of their group. */
         UNKNOWN
     }
 
@@ -160,6 +166,14 @@ public record PartitionOffsets(
         return log.map(last -> commit.filter(known -> !known.since.isBefore(last.knownAt()))
                 .map(later -> Math.max(last.end(), later.offset))
                 .orElse(last.end()));
+    }
+
+    /** Returns whether fresh offsets prove that the partition is current, catches up, or has its normal delay. */
+    public boolean isKeepingUp() {
+        return state == PartitionState.CURRENT
+                || (state == PartitionState.BEHIND
+                        && backlog.isPresent()
+                        && (timeliness == Timeliness.ON_TIME || timeliness == Timeliness.CATCHING_UP));
     }
 
     public TopicPartition name() {

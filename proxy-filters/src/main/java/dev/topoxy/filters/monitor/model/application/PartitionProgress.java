@@ -1,5 +1,6 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.monitor.observe.offset.OffsetCurve;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -49,10 +49,15 @@ final class PartitionProgress {
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
     private long advancedAt = Uptime.NEVER;
+    private long memberAdvancedAt = Uptime.NEVER;
     private long changedElsewhereAt = Uptime.NEVER;
 
     private final Map<Condition, Long> since = new EnumMap<>(Condition.class);
-    private @Nullable UsualDuration transactions;
+    private LateTime lateTime = LateTime.NONE;
+    private @Nullable EndedTransaction endedTransaction;
+
+    /** A transaction that began at an offset, and was open between two times. */
+    record EndedTransaction(long offset, long from, long to) {}
 
     /** What can hold for a partition for some time. */
     enum Condition {
@@ -99,7 +104,9 @@ final class PartitionProgress {
         copy.advancedAt = advancedAt;
         copy.changedElsewhereAt = changedElsewhereAt;
         copy.since.putAll(since);
-        copy.transactions = transactions == null ? null : transactions.copy();
+        copy.lateTime = lateTime;
+        copy.endedTransaction = endedTransaction;
+        copy.memberAdvancedAt = memberAdvancedAt;
 
         return copy;
     }
@@ -112,6 +119,9 @@ final class PartitionProgress {
         }
         memberId = partition.memberId();
         isMemberGuessed = partition.isGuessed();
+        if (readAt != Uptime.NEVER && Patience.BLOCKED.isOverAfter(Duration.ofMillis(partition.readAt() - readAt))) {
+            lateTime = lateTime.afterReturn();
+        }
         readAt = partition.readAt();
 
         Move move = position.processedTo() == processedTo ? Move.NONE : moveTo(partition, position, group);
@@ -165,10 +175,30 @@ final class PartitionProgress {
     }
 
     /** Forgets the rate of the group, which says nothing about another member or offset. */
-    void measureAnew() {
+    private void measureAnew() {
         positions.clear();
         fetches.clear();
         since.remove(Condition.OVERDUE);
+    }
+
+    /** Notes the end of a stall, whose time says nothing about how fast the group catches up. */
+    void resume() {
+        measureAnew();
+        lateTime = lateTime.afterReturn();
+    }
+
+    /** Notes the last progress of the member in any partition. Measured at the same times, their rates add up to its own. */
+    void memberAdvanced(long time) {
+        memberAdvancedAt = time;
+        if (offset >= 0 && time > positions.lastTime()) {
+            positions.add(time, offset);
+        }
+    }
+
+    /** Counts the time since the last diagnosis, and returns the timeliness with regard to how long it has lasted. */
+    Timeliness count(Timeliness present, GroupSituation group) {
+        lateTime = lateTime.after(present, group);
+        return present == Timeliness.LATE && lateTime.isUp() ? Timeliness.LATE_FOR_LONG : present;
     }
 
     /** Adds the latest bounds of the log, and the position of the group if it is exact. */
@@ -187,11 +217,10 @@ final class PartitionProgress {
         positions.forgetBefore(positions.lastTime() - WINDOW_MS);
 
         if (log.readableEnd() != lastStable && holds(Condition.TRANSACTION_OPEN)) {
-            long took = knownAt - since(Condition.TRANSACTION_OPEN);
+            long openedAt = since(Condition.TRANSACTION_OPEN);
             // Short transactions of other producers must not displace the long ones.
-            if (Patience.COMMIT.isOverAfter(Duration.ofMillis(took))) {
-                transactions = Objects.requireNonNullElseGet(transactions, UsualDuration::new);
-                transactions.add(took);
+            if (Patience.COMMIT.isOverAfter(Duration.ofMillis(knownAt - openedAt))) {
+                endedTransaction = new EndedTransaction(lastStable, openedAt, knownAt);
             }
             since.remove(Condition.TRANSACTION_OPEN);
         }
@@ -286,6 +315,10 @@ final class PartitionProgress {
         return movedAt;
     }
 
+    long memberAdvancedAt() {
+        return memberAdvancedAt;
+    }
+
     long advancedAt() {
         return advancedAt;
     }
@@ -310,8 +343,13 @@ final class PartitionProgress {
         return fetches;
     }
 
-    /** Returns how long the long transactions in this partition usually take. */
-    Duration usualTransaction() {
-        return transactions == null ? Duration.ZERO : transactions.usual();
+    /** Returns the last long transaction once, when a fetch shows that it was not aborted. */
+    Optional<EndedTransaction> takeCommittedTransaction(PartitionFacts.Fetch fetch) {
+        EndedTransaction ended = endedTransaction;
+        if (ended == null || fetch.offset() <= ended.offset) {
+            return Optional.empty();
+        }
+        endedTransaction = null;
+        return fetch.abortedTo() > ended.offset ? Optional.empty() : Optional.of(ended);
     }
 }

@@ -24,16 +24,16 @@ public enum Patience {
     BLOCKED(
             Duration.ofMinutes(1),
             "A member that commits none of its waiting records is blocked. Twice the group's usual wait for a commit counts if it is longer."),
-    FIRST_COMMITS(
-            Duration.ofMinutes(15), "The same for a member that keeps fetching, until its commit interval is known."),
+    BUSY(
+            Duration.ofMinutes(15),
+            "Waiting records are a problem even during a restore that advances, or if a reader whose commit interval is not known yet keeps fetching."),
     TRANSACTION(
             Duration.ofSeconds(90),
             "An open transaction holds back a partition. Twice the usual time counts if it is longer."),
     BEHIND(Duration.ofSeconds(45), "Overdue records are a problem if more arrive than are processed."),
-    TREND(Duration.ofMinutes(2), "The input of an application that is behind is averaged over this time at most."),
-    FAR_BEHIND(Duration.ofMinutes(5), "Overdue records are a problem unless their number shrinks."),
+    WAITING(Duration.ofMinutes(2), "Overdue records are a problem unless they are being caught up."),
     USUAL_DELAY(Duration.ofMinutes(30), "A delay that is constant from the start is normal up to this length."),
-    DELAY_KEPT(Duration.ofHours(6), "The shortest delay of a topic remains its usual one, at least."),
+    LEARNED(Duration.ofDays(7), "Topoxy forgets a learned rhythm that the application has not shown again."),
 
     STREAM_TIME(
             Duration.ofMinutes(1),

@@ -72,6 +72,7 @@ final class ReleasedOffsets {
                 new PartitionFacts.Seek(offset, shared.readAt(), false),
                 -1,
                 1,
-                false);
+                false,
+                0);
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param hasHadMembers false for consumers that assign their partitions themselves
  * @param commits false if only its fetches show its progress. A group that has stopped to commit looks the same.
- * @param normalDelays by topic. Without them, a backlog from before the start would be taken for a constant delay.
+ * @param normalDelays by topic. Earlier releases wrote them instead of habits.
  */
 record SavedProgress(
         boolean hasHadMembers,
@@ -21,6 +21,7 @@ record SavedProgress(
         boolean commits,
         List<WaitingRecords> waiting,
         Map<String, Duration> normalDelays,
+        List<Habit> habits,
         Optional<Job> job) {
 
     /** More would not fit into a checkpoint. The brokers are asked about the others. */

@@ -1,35 +1,51 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.observe.offset.Uptime;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Learns how long something usually takes, such as the wait for a commit. Not thread-safe. */
-final class UsualDuration {
+/**
+ * Learns how long something usually takes, such as the wait for a commit. Times are in milliseconds.
+ *
+ * @param recent the last durations, the latest first
+ * @param excessive those since then, which were all long enough for an alarm
+ * @param confirmedAt when the last of the recent ones ended
+ */
+record UsualDuration(List<Long> recent, List<Long> excessive, long confirmedAt) {
+
+    static final UsualDuration UNKNOWN = new UsualDuration(List.of(), List.of(), Uptime.NEVER);
+
     private static final int ENOUGH = 3;
+    private static final int KEPT = 8;
 
-    private final long[] millis = new long[8];
-    private int next;
-    private int count;
-
-    UsualDuration copy() {
-        UsualDuration copy = new UsualDuration();
-        System.arraycopy(millis, 0, copy.millis, 0, millis.length);
-        copy.next = next;
-        copy.count = count;
-        return copy;
+    static UsualDuration known(long usual, long confirmedAt) {
+        return new UsualDuration(Collections.nCopies(ENOUGH, usual), List.of(), confirmedAt);
     }
 
-    void add(long took) {
-        millis[next] = took;
-        next = (next + 1) % millis.length;
-        count = Math.min(count + 1, ENOUGH);
+    UsualDuration after(long took, long now) {
+        return new UsualDuration(prepend(took, recent), List.of(), now);
+    }
+
+    /** An incident teaches nothing. Only three long durations without a normal one between them are a new rhythm. */
+    UsualDuration afterIncident(long took, long now) {
+        List<Long> inRow = prepend(took, excessive);
+        return inRow.size() < ENOUGH
+                ? new UsualDuration(recent, inRow, confirmedAt)
+                : known(Collections.min(inRow), now);
+    }
+
+    private static List<Long> prepend(long first, List<Long> others) {
+        return Stream.concat(Stream.of(first), others.stream()).limit(KEPT).toList();
     }
 
     boolean isKnown() {
-        return count == ENOUGH;
+        return recent.size() >= ENOUGH;
     }
 
-    /** Returns the second longest of the last durations. A single long one was an incident. */
+    /** Returns the second longest of the last durations, so that a single long one does not count. */
     Duration usual() {
         return fromLongest(1);
     }
@@ -39,8 +55,10 @@ final class UsualDuration {
     }
 
     private Duration fromLongest(int rank) {
-        long[] sorted = millis.clone();
-        Arrays.sort(sorted);
-        return Duration.ofMillis(sorted[sorted.length - 1 - rank]);
+        return Duration.ofMillis(recent.stream()
+                .sorted(Comparator.reverseOrder())
+                .skip(rank)
+                .findFirst()
+                .orElse(0L));
     }
 }

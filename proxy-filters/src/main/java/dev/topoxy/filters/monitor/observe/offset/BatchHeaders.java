@@ -15,8 +15,13 @@ public final class BatchHeaders {
         RECORDS,
         /** Records that a marker follows sooner or later. */
         RECORDS_OF_TRANSACTION,
-        /** A marker, or aborted records that the consumer skips. */
-        NOTHING
+        /** Records that the consumer skips. */
+        ABORTED,
+        MARKER;
+
+        public boolean isDelivered() {
+            return this == RECORDS || this == RECORDS_OF_TRANSACTION;
+        }
     }
 
     /** Gets the batches in order. */
@@ -137,7 +142,8 @@ public final class BatchHeaders {
             aborted[transaction + 1] = Long.MAX_VALUE;
         }
         Content records = isTransactional ? Content.RECORDS_OF_TRANSACTION : Content.RECORDS;
-        listener.batch(first, first + delta + 1, control || transaction >= 0 ? Content.NOTHING : records);
+        listener.batch(
+                first, first + delta + 1, control ? Content.MARKER : transaction >= 0 ? Content.ABORTED : records);
         plainBatches = isTransactional ? 0 : plainBatches + 1;
         return plainBatches >= maxPlainBatches && abortedEnd == 0 ? Long.MAX_VALUE : rest;
     }

@@ -75,6 +75,7 @@ public record PartitionFacts(
      *     the fetch hold markers and aborted records, or were fetched before the proxy started.
      * @param recordShare the part of the recent offsets that held records
      * @param expectsMarker whether it has got records of a transaction, and no marker since
+     * @param abortedTo the offset after the last aborted record that was seen, or 0
      */
     public record Fetch(
             String clientId,
@@ -84,7 +85,8 @@ public record PartitionFacts(
             Seek seek,
             long recordsTo,
             double recordShare,
-            boolean expectsMarker) {}
+            boolean expectsMarker,
+            long abortedTo) {}
 
     /**
      * Where a consumer began to fetch.
@@ -169,7 +171,8 @@ public record PartitionFacts(
                     last.seek,
                     withRecords.recordsTo,
                     withRecords.recordShare,
-                    withRecords.expectsMarker);
+                    withRecords.expectsMarker,
+                    last.abortedTo);
         });
     }
 

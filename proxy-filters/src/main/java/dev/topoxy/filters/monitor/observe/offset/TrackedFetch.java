@@ -28,6 +28,7 @@ final class TrackedFetch {
     private long rejected = -1;
 
     private long recordsTo = -1;
+    private long abortedTo;
     private boolean expectsMarker;
     private float recordOffsets;
     private float emptyOffsets;
@@ -91,11 +92,12 @@ final class TrackedFetch {
      * @param to the offset after the batch
      */
     void batch(long from, long to, BatchHeaders.Content content) {
-        if (content != BatchHeaders.Content.NOTHING) {
+        if (content.isDelivered()) {
             recordsTo = to;
             recordOffsets += (float) (to - from);
             expectsMarker |= content == BatchHeaders.Content.RECORDS_OF_TRANSACTION;
         } else {
+            abortedTo = content == BatchHeaders.Content.ABORTED ? to : abortedTo;
             expectsMarker = false;
             emptyOffsets += (float) (to - from);
         }
@@ -142,6 +144,7 @@ final class TrackedFetch {
                         new PartitionFacts.Seek(seekOffset, now.toInstant(seekAt), seekAfterError),
                         recordsTo,
                         emptyOffsets == 0 ? 1 : recordOffsets / (recordOffsets + emptyOffsets),
-                        expectsMarker));
+                        expectsMarker,
+                        abortedTo));
     }
 }

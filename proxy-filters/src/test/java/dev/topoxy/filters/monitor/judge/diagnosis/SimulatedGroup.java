@@ -104,6 +104,7 @@ public final class SimulatedGroup {
                 known.isShareGroup(),
                 known.commitInterval(),
                 known.usualPause(),
+                known.learned(),
                 lastStall,
                 known.lastReset(),
                 known.runsElsewhere(),

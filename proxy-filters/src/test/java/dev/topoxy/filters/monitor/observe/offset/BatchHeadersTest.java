@@ -21,8 +21,8 @@ class BatchHeadersTest {
     private record Batch(long from, long to, boolean delivered) {}
 
     private final List<Batch> found = new ArrayList<>();
-    private final BatchHeaders headers = new BatchHeaders(
-            (from, to, content) -> found.add(new Batch(from, to, content != BatchHeaders.Content.NOTHING)));
+    private final BatchHeaders headers =
+            new BatchHeaders((from, to, content) -> found.add(new Batch(from, to, content.isDelivered())));
 
     private void read(ByteBuf bytes, Random random) {
         for (int at = 0; at < bytes.writerIndex(); ) {

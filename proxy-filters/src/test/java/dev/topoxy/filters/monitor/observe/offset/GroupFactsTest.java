@@ -46,7 +46,8 @@ class GroupFactsTest {
                                         new PartitionFacts.Seek(offset.getAsLong(), time.get(), random.nextBoolean()),
                                         offset.getAsLong(),
                                         1,
-                                        false)),
+                                        false,
+                                        offset.getAsLong())),
                         maybe(
                                 random,
                                 new PartitionFacts.Log(

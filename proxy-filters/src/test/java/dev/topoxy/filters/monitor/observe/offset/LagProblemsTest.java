@@ -124,7 +124,7 @@ class LagProblemsTest {
         running(30).speed = 5;
         world.log(0).append(10_000);
         world.log(1).append(10_000);
-        expect(Kind.FALLING_BEHIND, 400);
+        expect(Kind.FALLING_BEHIND, 180);
     }
 
     @ParameterizedTest
@@ -234,13 +234,13 @@ class LagProblemsTest {
     }
 
     @Test
-    void catching_up_after_a_restore_is_no_problem() {
+    void catching_up_after_a_slow_start_is_no_problem() {
         world.input(5);
         world.log(0).append(100_000);
         world.log(1).append(100_000);
         SimulatedConsumer consumer = world.start(0, 1);
         consumer.blocked = true;
-        runQuietly(600);
+        runQuietly(100);
         consumer.blocked = false;
         consumer.speed = 50;
         runQuietly(3_600);

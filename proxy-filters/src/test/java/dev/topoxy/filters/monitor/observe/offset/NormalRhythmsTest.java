@@ -2,12 +2,14 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.monitor.Applications.Status;
 import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Norm;
 import dev.topoxy.filters.monitor.model.application.Norms;
+import dev.topoxy.filters.testkit.LastingRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -191,9 +193,10 @@ class NormalRhythmsTest {
 
     @ParameterizedTest
     @CsvSource({"10, 140", "100, 500", "60, 1740"})
-    void a_job_is_normal_from_its_first_return_until_it_stays_away(int run, int pause) {
+    void a_job_is_normal_after_three_cycles_until_it_stays_away(int run, int pause) {
         world.input(1);
-        runJob(1, run, pause);
+        runJob(3, run, pause);
+        assertThat(kinds()).containsExactly(Kind.STOPPED);
         for (int i = 0; i < 4; i++) {
             SimulatedConsumer job = world.start(0, 1);
             world.run(run + 5);
@@ -205,23 +208,84 @@ class NormalRhythmsTest {
         assertThat(world.proxy.applications.verdictOn(Simulation.GROUP).isLagNormal())
                 .isTrue();
 
+        assertThat(world.shop().offsets().learned()).anyMatch(sentence -> sentence.startsWith("It is a job"));
         expectLasting(Kind.STOPPED, pause / 4 + 80);
         assertThat(world.problems().get(0).text()).contains("It usually returns after");
     }
 
-    @Test
-    void a_job_that_runs_most_of_the_time_is_normal_from_its_second_return() {
+    @ParameterizedTest
+    @CsvSource({"STREAMS, true, 60", "CONSUMER, false, 60", "CONSUMER, true, 600"})
+    void a_streams_application_is_no_job_and_neither_is_a_consumer_that_dies_or_mostly_runs(
+            GroupKind kind, boolean leaves, int run) {
         world.input(1);
-        runJob(2, 10 * MINUTE, 5 * MINUTE);
-        runJob(1, 10 * MINUTE, 0);
+        for (int cycle = 0; cycle < 6; cycle++) {
+            SimulatedConsumer service = world.start(0, 1);
+            service.join(kind, Duration.ofSeconds(45));
+            world.run(run);
+            if (leaves) {
+                service.stop();
+            } else {
+                service.crash();
+            }
+            world.run(2 * MINUTE);
+            world.run(
+                    2 * MINUTE,
+                    () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
+        }
+    }
+
+    @Test
+    void hangs_do_not_become_the_rhythm_of_commits() {
+        world.input(5);
+        SimulatedConsumer consumer = world.start(0, 1);
+        consumer.fetchesInBackground = true;
+        runQuietly(3 * MINUTE);
+        for (int hang = 0; hang < 5; hang++) {
+            consumer.blocked = true;
+            expectLasting(Kind.NO_PROGRESS, 75);
+            consumer.blocked = false;
+            world.run(3 * MINUTE);
+        }
+    }
+
+    @Test
+    void a_new_interval_of_commits_is_learned_and_shown() {
+        world.input(5);
+        SimulatedConsumer consumer = world.start(0, 1);
+        runQuietly(3 * MINUTE);
+        assertThat(world.shop().offsets().learned()).isEmpty();
+
+        consumer.commitInterval = 5 * MINUTE;
+        world.run(18 * MINUTE);
+
+        runQuietly(20 * MINUTE);
+        assertThat(world.shop().offsets().learned()).containsExactly("It commits about every 5 min.");
+    }
+
+    @Test
+    void long_transactions_stay_normal_after_a_restart() {
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+        world.input(1);
+        world.start(0, 1);
+        for (int round = 0; round < 3; round++) {
+            world.run(MINUTE);
+            world.log(0).beginTransaction();
+            world.run(5 * MINUTE);
+            world.log(0).commitTransaction();
+        }
+
+        world.restartProxy();
+        world.log(0).beginTransaction();
 
         runQuietly(5 * MINUTE);
+        assertThat(world.shop().offsets().learned()).containsExactly("Transactions in payments take about 5 min.");
     }
 
     @Test
     void a_job_that_leaves_records_behind_is_found() {
         world.input(1);
-        runJob(3, 10, 10 * MINUTE);
+        runJob(4, 10, 10 * MINUTE);
         SimulatedConsumer failing = world.start(0, 1);
         failing.speed = 0;
         world.run(10);

@@ -1,13 +1,12 @@
 package dev.topoxy.filters.monitor.observe.offset;
 
-import static dev.topoxy.filters.monitor.observe.offset.Simulation.GROUP;
-
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
+import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Trigger;
@@ -19,7 +18,6 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -76,7 +74,7 @@ final class SimulatedConsumer {
         public void abandon() {}
     };
 
-    /** Records per second and partition. */
+    /** Records per step of the clock and partition. */
     int speed = 10_000;
 
     /** Seconds between commits, or 0 for none. */
@@ -84,6 +82,9 @@ final class SimulatedConsumer {
 
     /** Seconds for which it lets each record wait, as the consumer of a retry topic does. */
     int delay;
+
+    /** Seconds for which it works on one partition before it turns to the next, or 0 for all at once. */
+    int turn;
 
     /** It sends only heartbeats, as while a processor hangs or tasks restore. */
     boolean blocked;
@@ -109,6 +110,7 @@ final class SimulatedConsumer {
     private long streamTime;
 
     private final Simulation world;
+    private final String group;
     private final String id;
     private final boolean isMember;
     private final List<TopicPartition> partitions;
@@ -120,10 +122,9 @@ final class SimulatedConsumer {
     private final Map<TopicPartition, Long> sessionOffsets = new HashMap<>();
 
     private final Map<TopicPartition, Long> sessionEnds = new HashMap<>();
-    /** The ends of the partitions in each second. */
-    private final Map<TopicPartition, List<Long>> ends = new HashMap<>();
 
     private InetAddress address = NetUtil.createInetAddressFromIpAddressString("192.0.2.1");
+    private boolean isJoining;
     private int epoch;
     private int lastCommit = -1;
     private Simulation.Proxy proxy;
@@ -134,6 +135,7 @@ final class SimulatedConsumer {
 
     SimulatedConsumer(Simulation world, String id, boolean isMember, List<TopicPartition> partitions) {
         this.world = world;
+        this.group = partitions.isEmpty() ? Simulation.GROUP : world.groupOf(partitions.get(0));
         this.id = id;
         this.isMember = isMember;
         this.partitions = partitions;
@@ -180,15 +182,19 @@ final class SimulatedConsumer {
         RequestContext context =
                 new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, address, 0, 0, id, 0);
         if (through == proxy) {
-            origin = new MemberEvent.Origin(GROUP, id, world.protocol, connection.id(), connection.client());
+            origin = new MemberEvent.Origin(group, id, world.protocol, connection.id(), connection.client());
         }
         return new Observers(feature.observers(connection), HeapShare.unlimited(), header -> context);
     }
 
     private void heartbeat() {
-        if (isMember) {
+        if (isMember && !isJoining) {
             proxy.groups.record(alive());
         }
+    }
+
+    String group() {
+        return group;
     }
 
     MemberEvent alive() {
@@ -202,7 +208,7 @@ final class SimulatedConsumer {
         exchange(
                 7,
                 new OffsetFetchRequestData()
-                        .setGroupId(GROUP)
+                        .setGroupId(group)
                         .setTopics(List.of(new OffsetFetchRequestTopic()
                                 .setName(each.topic())
                                 .setPartitionIndexes(List.of(each.partition())))),
@@ -228,8 +234,7 @@ final class SimulatedConsumer {
 
     void run(int second) {
         lastCommit = lastCommit < 0 ? second : lastCommit;
-        partitions.forEach(each -> ends.computeIfAbsent(each, first -> new ArrayList<>())
-                .add(world.log(each).end()));
+
         if (!blocked || fetchesInBackground) {
             fetch();
         }
@@ -237,7 +242,8 @@ final class SimulatedConsumer {
             heartbeat();
         }
         if (!blocked) {
-            partitions.forEach(this::process);
+            (turn == 0 ? partitions : List.of(partitions.get(second / turn % partitions.size())))
+                    .forEach(this::process);
             if (commitInterval > 0 && second - lastCommit >= commitInterval) {
                 lastCommit = second;
                 commit();
@@ -286,8 +292,9 @@ final class SimulatedConsumer {
 
     private void process(TopicPartition partition) {
         long offset = processed.getOrDefault(partition, 0L);
-        List<Long> earlier = ends.getOrDefault(partition, List.of());
-        long due = earlier.size() > delay ? earlier.get(earlier.size() - 1 - delay) : 0;
+        long due = delay == 0
+                ? Long.MAX_VALUE
+                : world.log(partition).endAt(world.now().minusSeconds(delay), offset);
         for (int left = speed; left > 0 && offset < Math.min(due, fetched.getOrDefault(partition, 0L)); offset++) {
             if (world.log(partition).isDelivered(offset)) {
                 left--;
@@ -316,7 +323,7 @@ final class SimulatedConsumer {
         exchange(
                 8,
                 new OffsetCommitRequestData()
-                        .setGroupId(GROUP)
+                        .setGroupId(group)
                         .setMemberId(member)
                         .setTopics(List.of(new OffsetCommitRequestTopic()
                                 .setName(each.topic())
@@ -342,7 +349,7 @@ final class SimulatedConsumer {
                 new TxnOffsetCommitRequestData()
                         .setTransactionalId(id)
                         .setProducerEpoch((short) producerEpoch)
-                        .setGroupId(GROUP)
+                        .setGroupId(group)
                         .setMemberId(id)
                         .setTopics(List.of(new TxnOffsetCommitRequestTopic()
                                 .setName(each.topic())
@@ -371,6 +378,27 @@ final class SimulatedConsumer {
         observers = open(proxy, proxy.traffic);
         commit(partitions.get(0), 1, id, Errors.TOPIC_AUTHORIZATION_FAILED);
         crash();
+    }
+
+    /** Tells the coordinator what it is, and that its session lasts for some time. */
+    void join(GroupKind kind, Duration session) {
+        var join = new MemberEvent.Join(
+                kind,
+                Trigger.STARTED,
+                MemberEvent.Profile.UNKNOWN,
+                Optional.empty(),
+                Optional.of(session),
+                Optional.of(session),
+                false);
+        proxy.groups.record(new MemberEvent.Accepted(
+                origin, 1, Optional.of(join), Optional.empty(), Optional.empty(), Optional.empty(), false));
+    }
+
+    /** Asks to join again, and gets no answer. */
+    void awaitRebalance() {
+        proxy.groups.record(new MemberEvent.Rejoining(origin, Trigger.UNKNOWN));
+        isJoining = true;
+        blocked = true;
     }
 
     /** Commits and leaves the group. */

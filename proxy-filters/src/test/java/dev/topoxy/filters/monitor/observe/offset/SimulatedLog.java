@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -70,6 +71,28 @@ final class SimulatedLog {
     void commitTransaction() {
         openAt = -1;
         append(1, MARKER, -1);
+    }
+
+    void abortTransaction() {
+        batches.computeIfPresent(
+                openAt, (first, open) -> new Batch(first, open.count, TRANSACTIONAL, first, open.time));
+        append(1, MARKER, openAt);
+        openAt = -1;
+    }
+
+    /** Deletes the batches that end before an offset. */
+    void deleteBefore(long offset) {
+        start = Objects.requireNonNullElse(batches.floorKey(offset), start);
+        batches.headMap(start).clear();
+    }
+
+    /** Returns the offset after the records that had arrived by a time, from an offset on. */
+    long endAt(Instant time, long from) {
+        return batches.tailMap(from).values().stream()
+                .filter(batch -> batch.time.isAfter(time))
+                .mapToLong(Batch::first)
+                .findFirst()
+                .orElse(end);
     }
 
     void deleteAll() {

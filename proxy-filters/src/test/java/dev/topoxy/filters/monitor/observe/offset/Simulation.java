@@ -39,7 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Brokers, the consumers of the group {@code shop} and a proxy, on a clock that advances in steps of one second. */
+/** Brokers, the consumers of the group {@code shop} and a proxy, on a clock that advances in steps. */
 final class Simulation implements BrokerQueries {
 
     static final String GROUP = "shop";
@@ -50,7 +50,13 @@ final class Simulation implements BrokerQueries {
     final Map<TopicPartition, Long> committed = new HashMap<>();
     final List<SimulatedConsumer> consumers = new ArrayList<>();
 
-    /** Runs each second, and gets the seconds since the start. */
+    /** The topics that another group than {@link #GROUP} reads, with that group. */
+    final Map<String, String> readers = new HashMap<>();
+
+    /** The seconds in one step of the clock, which is 1 or 5. */
+    int step = 1;
+
+    /** Runs in each step, and gets the seconds since the start. */
     IntConsumer input = second -> {};
 
     Optional<String> whyUnavailable = Optional.empty();
@@ -134,6 +140,10 @@ final class Simulation implements BrokerQueries {
         return START.plusSeconds(second).plus(clockError);
     }
 
+    String groupOf(TopicPartition partition) {
+        return readers.getOrDefault(partition.topic(), GROUP);
+    }
+
     SimulatedLog log(int partition) {
         return log(new TopicPartition(TOPIC, partition));
     }
@@ -163,7 +173,7 @@ final class Simulation implements BrokerQueries {
     }
 
     private SimulatedConsumer add(boolean isMember, List<TopicPartition> partitions) {
-        String id = "shop-" + second + "-" + consumers.size();
+        String id = (partitions.isEmpty() ? GROUP : groupOf(partitions.get(0))) + "-" + second + "-" + consumers.size();
         SimulatedConsumer consumer = new SimulatedConsumer(this, id, isMember, partitions);
         consumers.add(consumer);
         return consumer;
@@ -185,8 +195,9 @@ final class Simulation implements BrokerQueries {
 
     /** Lets time pass, and runs a check after each diagnosis. */
     void run(int seconds, Runnable check) {
-        for (int i = 0; i < seconds; i++) {
-            input.accept(++second);
+        for (int i = 0; i < seconds; i += step) {
+            second += step;
+            input.accept(second);
             consumers.forEach(each -> each.run(second));
             if (second % 5 == 0) {
                 proxies().forEach(each -> each.model.diagnose());
@@ -260,16 +271,19 @@ final class Simulation implements BrokerQueries {
         if (denied) {
             return new Answers<>(Map.of(), Map.of(GROUP, new GroupAuthorizationException("denied")));
         }
-        Set<TopicPartition> asked = Optional.ofNullable(partitions.get(GROUP))
-                .filter(each -> !each.isEmpty())
-                .orElse(committed.keySet());
-        Map<TopicPartition, Optional<OffsetAndMetadata>> offsets = new HashMap<>();
-        asked.forEach(each ->
-                offsets.put(each, Optional.ofNullable(committed.get(each)).map(OffsetAndMetadata::new)));
-        var all = new HashMap<>(foreign);
-        all.put(GROUP, offsets);
-        all.keySet().retainAll(partitions.keySet());
+        Map<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> all = new HashMap<>();
+        partitions.forEach((group, asked) ->
+                all.put(group, foreign.containsKey(group) ? foreign.get(group) : commitsOf(group, asked)));
         return new Answers<>(all, Map.of());
+    }
+
+    private Map<TopicPartition, Optional<OffsetAndMetadata>> commitsOf(String group, Set<TopicPartition> asked) {
+        return (asked.isEmpty() ? committed.keySet() : asked)
+                .stream()
+                        .filter(each -> groupOf(each).equals(group))
+                        .collect(Collectors.toMap(
+                                each -> each,
+                                each -> Optional.ofNullable(committed.get(each)).map(OffsetAndMetadata::new)));
     }
 
     @Override
@@ -308,7 +322,11 @@ final class Simulation implements BrokerQueries {
     @Override
     public Map<String, Boolean> haveMembers(Set<String> groups) {
         return answers(groups)
-                ? groups.stream().collect(Collectors.toMap(id -> id, id -> id.equals(GROUP) && !consumers.isEmpty()))
+                ? groups.stream()
+                        .collect(Collectors.toMap(
+                                id -> id,
+                                id -> consumers.stream()
+                                        .anyMatch(each -> each.group().equals(id))))
                 : Map.of();
     }
 

@@ -1,0 +1,37 @@
+package dev.topoxy.filters.monitor.model.application;
+
+import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
+import dev.topoxy.filters.monitor.observe.offset.Uptime;
+
+/**
+ * Counts for how long the records of a partition have been late. The count falls while they are caught up, and only starts
+ * again when none is late. So neither a rebalance nor a moment of progress keeps it from {@link Patience#WAITING}.
+ *
+ * @param countedTo the time of the last diagnosis, on the steady clock
+ */
+record LateTime(long millis, long countedTo) {
+
+    static final LateTime NONE = new LateTime(0, Uptime.NEVER);
+
+    private static final long LIMIT = Patience.WAITING.duration().toMillis();
+
+    LateTime after(Timeliness timeliness, GroupSituation group) {
+        long passed = group.observedSince(countedTo).toMillis();
+        long next = switch (timeliness) {
+            case ON_TIME -> 0;
+            case CATCHING_UP -> Math.max(0, millis - passed);
+            case LATE, LATE_FOR_LONG -> Math.min(LIMIT, millis + passed);
+            case UNKNOWN -> millis;
+        };
+        return new LateTime(next, Math.max(countedTo, group.observedUntil()));
+    }
+
+    /** Gives a reader that has returned the time for two commits, which show whether it catches up. */
+    LateTime afterReturn() {
+        return new LateTime(Math.min(millis, LIMIT - Patience.BLOCKED.duration().toMillis()), countedTo);
+    }
+
+    boolean isUp() {
+        return millis >= LIMIT;
+    }
+}

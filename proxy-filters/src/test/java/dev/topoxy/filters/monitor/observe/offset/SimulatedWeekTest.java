@@ -1,0 +1,139 @@
+package dev.topoxy.filters.monitor.observe.offset;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.testkit.LastingRecords;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Each application has the same incident once a day, and the proxy crashes on some days. By default, there is one
+ * application for each incident, and a day has one hour. {@code -Dtopoxy.week=true} runs 50 for a whole week.
+ */
+@Tag("long")
+class SimulatedWeekTest {
+
+    private static final boolean IS_WHOLE = Boolean.getBoolean("topoxy.week");
+    private static final int APPLICATIONS = IS_WHOLE ? 50 : Incident.values().length;
+    private static final int DAY = IS_WHOLE ? 86_400 : 3_600;
+    private static final int DAYS = 7;
+
+    // Seconds of an application's day.
+    private static final int BEGIN = 600;
+    private static final int END = 1_200;
+    private static final int RECOVERED = 1_380;
+
+    private enum Incident {
+        STOP,
+        CRASH,
+        HANG,
+        HANG_WHILE_FETCHING,
+        SLOWNESS,
+        HUNG_TRANSACTION
+    }
+
+    private final Simulation world = new Simulation();
+
+    private final class Service {
+        private final String name;
+        private final Incident incident;
+        private final int shift;
+        private final TopicPartition input;
+
+        /** For each day, the seconds from the incident to its alarm. */
+        private final Map<Integer, Integer> alarms = new TreeMap<>();
+
+        private SimulatedConsumer consumer;
+
+        Service(int number) {
+            name = "service-" + number;
+            incident = List.of(Incident.values()).get(number % Incident.values().length);
+            shift = number * (DAY - RECOVERED) / APPLICATIONS / 60 * 60;
+            input = new TopicPartition(name + "-input", 0);
+            world.readers.put(input.topic(), name);
+            consumer = world.start(List.of(input));
+        }
+
+        void step(int second) {
+            int time = second % DAY - shift;
+            check(second / DAY, time);
+            world.log(input).append(5);
+            world.log(input).deleteBefore(world.committed.getOrDefault(input, 0L) - 1_000);
+            if (time == BEGIN) {
+                begin();
+            } else if (time == END) {
+                end();
+            }
+        }
+
+        private void begin() {
+            switch (incident) {
+                case STOP -> consumer.stop();
+                case CRASH -> consumer.crash();
+                case HANG, HANG_WHILE_FETCHING -> {
+                    consumer.blocked = true;
+                    consumer.fetchesInBackground = incident == Incident.HANG_WHILE_FETCHING;
+                }
+                case SLOWNESS -> consumer.speed = 1;
+                case HUNG_TRANSACTION -> world.log(input).beginTransaction();
+            }
+        }
+
+        private void end() {
+            switch (incident) {
+                case STOP, CRASH -> consumer = world.start(List.of(input));
+                case HANG, HANG_WHILE_FETCHING -> consumer.blocked = false;
+                case SLOWNESS -> consumer.speed = 10_000;
+                case HUNG_TRANSACTION -> world.log(input).abortTransaction();
+            }
+        }
+
+        private void check(int day, int time) {
+            boolean hasAlarm =
+                    !world.proxy.applications.verdictOn(name).problems().isEmpty();
+            boolean needsAlarm = time <= END && alarms.containsKey(day);
+            if (hasAlarm ? time <= BEGIN || time > RECOVERED : needsAlarm) {
+                throw new AssertionError("%s with %s at %s, second %d of its day, has %s"
+                        .formatted(
+                                name,
+                                incident,
+                                world.now(),
+                                time,
+                                world.proxy.applications.verdictOn(name).problems()));
+            } else if (hasAlarm) {
+                alarms.putIfAbsent(day, time - BEGIN);
+            }
+        }
+    }
+
+    @Test
+    void the_fifth_occurrence_of_an_incident_is_reported_as_fast_as_the_first() {
+        world.step = 5;
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+        List<Service> services =
+                IntStream.range(0, APPLICATIONS).mapToObj(Service::new).toList();
+        world.input = second -> {
+            services.forEach(each -> each.step(second));
+            // The fifth day is like the first, so that only what the proxy has learned can make a difference.
+            if (second % (4 * DAY) == DAY / 4 || second % (4 * DAY) == DAY / 2) {
+                world.restartProxy();
+            }
+        };
+
+        world.run(DAYS * DAY - world.step);
+
+        assertThat(services).allSatisfy(service -> {
+            assertThat(service.alarms).as("%s", service.incident).hasSize(DAYS);
+            assertThat(service.alarms.values())
+                    .as("%s", service.incident)
+                    .allMatch(seconds -> seconds <= Math.min(180, service.alarms.getOrDefault(0, 0) + 10));
+        });
+    }
+}
