@@ -128,7 +128,7 @@ final class Diagnostician {
         Set<String> troubled = problems.applications().stream()
                 .filter(name -> !problems.reported(name).isEmpty())
                 .collect(Collectors.toSet());
-        offsets.recall(sources.catalog(), checkpoints, snapshots::observedNames, troubled);
+        offsets.recall(checkpoints, snapshots::observedNames);
         Set<String> names = names();
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
 
@@ -193,7 +193,7 @@ final class Diagnostician {
 
     /** An application that is down does not repeat what has ended it, so only the summaries can tell the cause. */
     private void keepEvidence(Application application) {
-        List<Problem> whileDown = application.hasLiveReaders() ? List.of() : problems.reported(application.name());
+        List<Problem> whileDown = application.hasLiveMembers() ? List.of() : problems.reported(application.name());
         checkpoints.includeSummaries(application.name(), !whileDown.isEmpty());
         if (whileDown.stream().anyMatch(problem -> problem.kind().isCause())) {
             fleet.renewRestored(application.name());

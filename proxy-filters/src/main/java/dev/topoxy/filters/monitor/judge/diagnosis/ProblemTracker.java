@@ -82,11 +82,12 @@ public final class ProblemTracker {
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
         boolean isCutOff = before.entries().stream().anyMatch(entry -> mayStillBeCutOff(entry, application));
-boolean recovers = !before.isEmpty() && evidentlyWorks(application);
+        boolean recovers = !before.isEmpty() && evidentlyWorks(application);
         workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         ProblemHistory after = before.after(
                 found.stream()
-                        .filter(problem -> !isCutOff || problem.kind() != Kind.STOPPED).map(problem -> backdated(problem, application))
+                        .filter(problem -> !isCutOff || problem.kind() != Kind.STOPPED)
+                        .map(problem -> backdated(problem, application))
 
                         // An event is no illusion of the pause, and may be over before the others are reported again.
                         .filter(problem -> !catchingUp
@@ -143,19 +144,28 @@ boolean recovers = !before.isEmpty() && evidentlyWorks(application);
         }
         GroupOffsets offsets = application.offsets();
         boolean isStopped = found.stream().anyMatch(other -> other.kind() == Kind.STOPPED);
-        boolean isOutdated = !found.isEmpty() && Patience.SLOW_REPETITION.hasPassed(entry.foundAt(), application.time());
+        boolean isOutdated =
+                !found.isEmpty() && Patience.SLOW_REPETITION.hasPassed(entry.foundAt(), application.time());
         return switch (kind) {
-            case STOPPED -> application.hasLiveMembers() || offsets.runsElsewhere() || offsets.lag().orElse(-1) == 0;
+            case STOPPED ->
+                application.hasLiveMembers()
+                        || offsets.runsElsewhere()
+                        || offsets.lag().orElse(-1) == 0;
             case NO_PROGRESS -> isStopped || isOutdated || hasAdvanced(entry, offsets);
-            case BROKER_UNAVAILABLE -> !mayStillBeCutOff(entry, application)
-                    && (isStopped || application.obstacles().haveEndedSince(entry.problem().since()));
+            case BROKER_UNAVAILABLE ->
+                !mayStillBeCutOff(entry, application)
+                        && (isStopped
+                                || application
+                                        .obstacles()
+                                        .haveEndedSince(entry.problem().since()));
             default -> (isStopped && (kind.isSymptom() || kind.showsInOffsets())) || (isOutdated && !kind.isCause());
         };
     }
 
     private static boolean hasAdvanced(Entry entry, GroupOffsets offsets) {
         Problem problem = entry.problem();
-        return offsets.only(each -> problem.topic().equals(Optional.of(each.topic())) && problem.partition().orElse(-1) == each.partition())
+        return offsets.only(each -> problem.topic().equals(Optional.of(each.topic()))
+                        && problem.partition().orElse(-1) == each.partition())
                 .lastProgress()
                 .filter(entry.foundAt()::isBefore)
                 .isPresent();

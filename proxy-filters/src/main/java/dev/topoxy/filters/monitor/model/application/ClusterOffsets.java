@@ -3,7 +3,6 @@ package dev.topoxy.filters.monitor.model.application;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
 import dev.topoxy.filters.monitor.observe.offset.OffsetQuestions;
@@ -235,11 +234,9 @@ public final class ClusterOffsets {
      * Follows the groups that had stopped before this proxy started.
      *
      * @param observed returns the groups that this proxy or another one already follows
-     * @param troubled the groups that had problems before the start
      */
-    public void recall(
-            GroupCatalog groups, Checkpoints checkpoints, Supplier<Set<String>> observed, Set<String> troubled) {
-        recall.lookForStoppedGroups(groups, checkpoints, observed, troubled);
+    public void recall(Checkpoints checkpoints, Supplier<Set<String>> observed) {
+        recall.lookForStoppedGroups(checkpoints, observed);
     }
 
     /** Starts to ask the brokers for what the updates since the last call have found missing. Does not block. */

@@ -2,12 +2,8 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.description.store.GroupSummary;
-import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.filters.monitor.observe.offset.OffsetTracker;
-import dev.topoxy.filters.monitor.observe.offset.StoppedGroups;
 import dev.topoxy.filters.monitor.observe.offset.StoppedGroups.Candidate;
 import dev.topoxy.filters.monitor.observe.offset.StoppedGroups.Source;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
@@ -16,14 +12,10 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Learns again what was known about the offsets of groups before this proxy started: which groups have stopped, and since
@@ -31,21 +23,13 @@ import java.util.stream.Stream;
  */
 final class GroupRecall {
 
-    /** The default of {@code offsets.retention.minutes}. */
-    private static final Duration RECALLED_FOR = Duration.ofDays(7);
-
     private record Restored(SavedProgress progress, Instant savedAt) {
 
         Candidate candidate() {
             Source withOffsets = progress.isShareGroup() ? Source.CHECKPOINT_OF_SHARE_GROUP : Source.CHECKPOINT;
-            Source withMembers = progress.commits() ? withOffsets : Source.SEEN;
-            return new Candidate(
-                    progress.hasHadMembers() ? withMembers : Source.CHECKPOINT_WITHOUT_MEMBERS, lastSeen());
-        }
-
-        /** A later time would look like another run of a job. */
-        Instant lastSeen() {
-            return progress.job().map(SavedProgress.Job::seenAt).orElse(savedAt);
+            // A later time would look like another run of a job.
+            Instant lastSeen = progress.job().map(SavedProgress.Job::seenAt).orElse(savedAt);
+            return new Candidate(progress.commits() ? withOffsets : Source.SEEN, lastSeen);
         }
     }
 
@@ -114,48 +98,25 @@ final class GroupRecall {
      * only does if it has a store of its own.
      *
      * @param observed returns the groups that this proxy or another one already follows
-     * @param troubled the groups that had problems before the start
      */
-    void lookForStoppedGroups(
-            GroupCatalog groups, Checkpoints checkpoints, Supplier<Set<String>> observed, Set<String> troubled) {
+    void lookForStoppedGroups(Checkpoints checkpoints, Supplier<Set<String>> observed) {
         // A store names the groups that used this proxy, and those that still do send a heartbeat soon.
         Patience toConnect = checkpoints.hasStore() ? Patience.HEARTBEAT : Patience.RESTART;
-        if (hasLooked || !toConnect.isOverAfter(uptime()) || !groups.isLoaded() || !checkpoints.restoresAll()) {
-            return;
-        }
-        if (fleet.whyGroupsAreMissing().isPresent()) {
+        if (hasLooked
+                || !toConnect.isOverAfter(uptime())
+                || (checkpoints.hasStore() && !checkpoints.hasRestoredAll())
+                || fleet.whyGroupsAreMissing().isPresent()) {
             return;
         }
         hasLooked = true;
-        Instant start = tracker.now().wall().minus(uptime());
         Set<String> known = observed.get();
-        Map<String, Candidate> candidates = new HashMap<>();
-        if (mode != Mode.SIDECAR) {
-            described(groups, start)
-                    .forEach(each -> candidates.put(each.groupId(), new Candidate(Source.SEEN, each.lastSeen())));
-        }
-        for (Map.Entry<String, Restored> each : restored.entries()) {
-
-            // Without members, a group that runs only shows itself at its next commit.
-            if (each.getValue().progress.hasHadMembers() || troubled.contains(each.getKey())) {
-                candidates.put(each.getKey(), each.getValue().candidate());
-            }
-        }
-        candidates.keySet().removeAll(known);
-        tracker.stopped().add(candidates);
+        // Without members, a group that runs only shows itself at its next commit.
+        restored.entries().stream()
+                .filter(each -> each.getValue().progress.hasHadMembers() && !known.contains(each.getKey()))
+                .forEach(each ->
+                        tracker.stopped().add(each.getKey(), each.getValue().candidate()));
         if (listsGroups && mode == Mode.GATEWAY && !checkpoints.hasStore()) {
-            tracker.stopped().addListed(start, known::contains);
+            tracker.stopped().addListed(tracker.now().toInstant(0), known::contains);
         }
-    }
-
-    /** Earlier releases and plugins keep no checkpoints. */
-    private static Stream<GroupSummary> described(GroupCatalog groups, Instant start) {
-        return groups.allIds().stream()
-                .filter(id -> !GroupRegistry.isSingleUse(id))
-                .flatMap(id -> groups.summary(id).stream())
-                .filter(each ->
-                        each.lastSeen().isBefore(start) && each.lastSeen().isAfter(start.minus(RECALLED_FOR)))
-                .sorted(Comparator.comparing(GroupSummary::lastSeen).reversed())
-                .limit(StoppedGroups.MAX_GROUPS);
     }
 }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoppedGroups {
 
-    /** The number of groups that one proxy looks for. */
-    public static final int MAX_GROUPS = 2_000;
+    /** The number of listed groups that one proxy looks at. */
+    private static final int MAX_GROUPS = 2_000;
 
     /** Ten minutes of rounds. An outage of the brokers does not count. */
     private static final int MAX_ATTEMPTS = 120;
@@ -41,8 +41,7 @@ public final class StoppedGroups {
     public enum Source {
         /** Its checkpoint has committed offsets. If the brokers have none, they have deleted the group. */
         CHECKPOINT,
-        /** The same, for consumers that assign their partitions themselves. */
-        CHECKPOINT_WITHOUT_MEMBERS,
+
         /** The same, for a share group. */
         CHECKPOINT_OF_SHARE_GROUP,
         /** It has used a proxy, and may never have committed. */
@@ -75,8 +74,8 @@ public final class StoppedGroups {
         this.tracker = tracker;
     }
 
-    public void add(Map<String, Candidate> candidates) {
-        pending.putAll(candidates);
+    public void add(String id, Candidate candidate) {
+        pending.put(id, candidate);
     }
 
     /**
@@ -217,9 +216,7 @@ public final class StoppedGroups {
                 partition.lookedUp("", now.toMillis(candidate.lastSeen));
                 partition.commit().named(CommittedOffset.of(name, Optional.of(offset)), now.millis());
             }));
-            if (candidate.source != Source.CHECKPOINT_WITHOUT_MEMBERS) {
-                group.expectMembers();
-            }
+            group.expectMembers();
             group.isShareGroup(candidate.source == Source.CHECKPOINT_OF_SHARE_GROUP);
             if (candidate.source == Source.BROKERS) {
                 group.markOnlyListed();

@@ -118,9 +118,9 @@ public final class Checkpoints {
         return store.filter(open -> !open.isShared()).isPresent();
     }
 
-    /** Returns whether all checkpoints in the store concern this proxy. A sidecar leaves those of other applications alone. */
-    public boolean restoresAll() {
-        return mode != Mode.SIDECAR || hasOwnStore();
+    /** Returns whether all checkpoints in the store were restored. A sidecar leaves those in a shared store alone. */
+    public boolean hasRestoredAll() {
+        return hasRestoredAll;
     }
 
     /**
@@ -134,7 +134,7 @@ public final class Checkpoints {
             return;
         }
         try {
-            if (restoresAll()) {
+            if (mode != Mode.SIDECAR || hasOwnStore()) {
                 loaded.get().readAll(bytes -> sections.read(bytes).ifPresent(this::restoreOnce));
                 hasRestoredAll = true;
             } else {

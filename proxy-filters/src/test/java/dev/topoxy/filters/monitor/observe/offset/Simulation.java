@@ -71,9 +71,6 @@ final class Simulation implements BrokerQueries {
     Mode mode = Mode.GATEWAY;
     Protocol protocol = Protocol.CONSUMER;
 
-    /** The groups in the description store, and when they were last seen. */
-    final Map<String, Instant> stored = new HashMap<>();
-
     /** The offsets of stopped groups that have never used a proxy. */
     final Map<String, Map<TopicPartition, Optional<OffsetAndMetadata>>> foreign = new HashMap<>();
 
@@ -121,7 +118,7 @@ final class Simulation implements BrokerQueries {
             model = new StubbedModel(groups, clock)
                     .fleet(fleet)
                     .mode(mode)
-                    .store(new StoredGroups(stored, checkpoints), 0, new TopologySummaryCache(share, new Throttle()))
+                    .store(new StoredGroups(checkpoints), 0, new TopologySummaryCache(share, new Throttle()))
                     .traffic(seen, cluster)
                     .discovered(discovered)
                     .exportsDiscovered()

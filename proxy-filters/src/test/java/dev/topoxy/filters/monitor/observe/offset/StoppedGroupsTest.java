@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.monitor.Applications.Status;
 import dev.topoxy.filters.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
+import dev.topoxy.filters.testkit.LastingRecords;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,8 @@ class StoppedGroupsTest {
 
     @BeforeEach
     void processEverything() {
+        world.checkpoints = Optional.of(LastingRecords.likeTopic(world::now));
+        world.restartProxy();
         world.input(5);
         consumer = world.start(0, 1);
         world.run(60);
@@ -29,7 +32,7 @@ class StoppedGroupsTest {
 
     private void stopAndRestartProxy() {
         consumer.stop();
-        world.stored.put(GROUP, world.now());
+
         world.run(60);
         world.restartProxy();
     }
@@ -112,7 +115,7 @@ class StoppedGroupsTest {
 
     @Test
     void a_group_that_runs_without_the_proxy_is_not_followed() {
-        world.stored.put(GROUP, world.now());
+
         world.run(5);
         world.proxy = world.new Proxy();
         world.run(300, () -> assertThat(followed()).isZero());

@@ -5,24 +5,21 @@ import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.TopologyHistory;
-import java.time.Instant;
 import java.util.Collection;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 
-/** A description store that only knows when its groups were last seen, and may keep checkpoints. */
-record StoredGroups(Map<String, Instant> lastSeen, Optional<GroupRecords> checkpoints) implements TopologyHistory {
+/** A description store that has no descriptions, and may keep checkpoints. */
+record StoredGroups(Optional<GroupRecords> checkpoints) implements TopologyHistory {
 
     @Override
     public Collection<String> groups() {
-        return lastSeen.keySet();
+        return List.of();
     }
 
     @Override
     public Optional<GroupSummary> summary(String groupId) {
-        return Optional.ofNullable(lastSeen.get(groupId))
-                .map(time -> new GroupSummary(groupId, time, Uuid.ZERO_UUID, Uuid.ZERO_UUID, "", time, 0));
+        return Optional.empty();
     }
 
     @Override
@@ -32,7 +29,7 @@ record StoredGroups(Map<String, Instant> lastSeen, Optional<GroupRecords> checkp
 
     @Override
     public boolean remembers(String groupId) {
-        return lastSeen.containsKey(groupId);
+        return false;
     }
 
     @Override
