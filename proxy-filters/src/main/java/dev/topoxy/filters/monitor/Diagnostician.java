@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Applies the rules to all applications of a cluster, and publishes a {@link Verdict} on each. One thread at a time
@@ -125,9 +124,7 @@ final class Diagnostician {
         // Taken first and published last, so that a list is never called complete before it is.
         Verdicts.Overview overview = snapshots.overview();
         checkpoints.restore(snapshots.observedNames());
-        Set<String> troubled = problems.applications().stream()
-                .filter(name -> !problems.reported(name).isEmpty())
-                .collect(Collectors.toSet());
+
         offsets.recall(checkpoints, snapshots::observedNames);
         Set<String> names = names();
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);

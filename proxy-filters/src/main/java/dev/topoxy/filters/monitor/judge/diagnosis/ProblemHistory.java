@@ -47,6 +47,12 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
      * @param hasReturned whether it had ended shortly before
      */
     record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {
+        /** Returns for how long this proxy has kept the problem without finding it. */
+        Duration missedFor() {
+            return Duration.between(
+                    origin == Origin.RESTORED ? first.plus(problem.kind().reportAfter()) : foundAt, last);
+        }
+
         private Entry keptUntil(Instant now) {
             return new Entry(problem, first, now, foundAt, hasReturned, origin);
         }

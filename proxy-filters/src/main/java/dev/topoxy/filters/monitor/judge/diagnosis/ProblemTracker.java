@@ -81,7 +81,7 @@ public final class ProblemTracker {
         String name = application.name();
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
-        boolean isCutOff = before.entries().stream().anyMatch(entry -> mayStillBeCutOff(entry, application));
+        boolean isCutOff = before.entries().stream().anyMatch(ProblemTracker::mayStillBeCutOff);
         boolean recovers = !before.isEmpty() && evidentlyWorks(application);
         workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         ProblemHistory after = before.after(
@@ -144,8 +144,11 @@ public final class ProblemTracker {
         }
         GroupOffsets offsets = application.offsets();
         boolean isStopped = found.stream().anyMatch(other -> other.kind() == Kind.STOPPED);
-        boolean isOutdated =
-                !found.isEmpty() && Patience.SLOW_REPETITION.hasPassed(entry.foundAt(), application.time());
+        // Beside its cause, an effect adds nothing. Beside other problems, a loop gets the time to repeat.
+        boolean isOutdated = found.stream()
+                .map(Problem::kind)
+                .map(other -> other.isCause() && kind.isEffectOf(other) ? Patience.TAKEOVER : Patience.SLOW_REPETITION)
+                .anyMatch(patience -> patience.isOverAfter(entry.missedFor()));
         return switch (kind) {
             case STOPPED ->
                 application.hasLiveMembers()
@@ -153,7 +156,7 @@ public final class ProblemTracker {
                         || offsets.lag().orElse(-1) == 0;
             case NO_PROGRESS -> isStopped || isOutdated || hasAdvanced(entry, offsets);
             case BROKER_UNAVAILABLE ->
-                !mayStillBeCutOff(entry, application)
+                !mayStillBeCutOff(entry)
                         && (isStopped
                                 || application
                                         .obstacles()
@@ -172,10 +175,10 @@ public final class ProblemTracker {
     }
 
     /** An outage may have lasted until this proxy started. Clients then need a while to return, and look stopped. */
-    private static boolean mayStillBeCutOff(Entry entry, Application application) {
+    private static boolean mayStillBeCutOff(Entry entry) {
         return entry.origin() == Origin.RESTORED
                 && entry.problem().kind() == Kind.BROKER_UNAVAILABLE
-                && !Patience.OUTAGE.hasPassed(entry.first(), application.time());
+                && !Patience.OUTAGE.isOverAfter(entry.missedFor());
     }
 
     /** If records have waited since before this proxy started, it has not seen their problem begin. */
