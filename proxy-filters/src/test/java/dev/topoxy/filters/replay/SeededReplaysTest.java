@@ -25,7 +25,7 @@ class SeededReplaysTest {
     /** The number of seeds for each recording. {@code scripts/replays} plays more. */
     private static final int ROUNDS = Integer.getInteger("topoxy.replay.rounds", 1);
 
-    private static final int PLAYERS = Math.min(2, Runtime.getRuntime().availableProcessors());
+    private static final int PLAYERS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     /** All replays of a recording use the same of these threads. */
     private final List<ExecutorService> players =
