@@ -13,6 +13,7 @@ final class KnownPlans {
             "closed-a:270", // a restarted proxy may not ask about a stopped application
             "crashes-with-progress:997", // another gateway still lists the crashed members
             "global-probed:157", // a restarted proxy only knows the global table of an instance
+            "hang-falls-silent:725", // a gateway starts between the last commit and the last heartbeat
             "idle-lost-coordinator:556", // a gateway has seen neither a member's fetches nor its lookups
             "job-returns:774", // a restarted proxy that may not ask exports the partitions of a job
             "killed-in-outage:434", // no client shows a new gateway that the brokers are back

@@ -112,7 +112,9 @@ final class ApplicationAssessment {
         boolean isConnected = Advice.isConnected(application, member -> true) && !hasLeftWith(Trigger.CLOSED);
         if (!hasLeft()) {
             // A host that is down closes no connection either.
-            return isConnected && wasBlockedAt(goneSince());
+            return isConnected
+                    && wasBlockedAt(goneSince())
+                    && Patience.HEARTBEAT.hasPassed(goneSince(), application.time());
         }
         // A job may keep its consumer between two runs.
         boolean stillRuns = hasLeftWith(Trigger.POLL_TIMEOUT)
@@ -142,9 +144,12 @@ final class ApplicationAssessment {
     /** The runs of a loop are too short for this. */
     private boolean wasBlockedAt(Instant time) {
         Instant latestStart = time.minus(offsets.blockedAfter());
-        return Stall.of(application)
-                        .filter(stall -> !stall.since().isAfter(latestStart))
-                        .isPresent()
+        // A proxy that has started after the last commit only knows the age of the records.
+        Optional<Instant> waitingSince =
+                offsets.lastCommit().isEmpty() && offsets.age().isPresent()
+                        ? offsets.age().map(application.time()::minus)
+                        : Stall.of(application).map(Stall::since);
+        return waitingSince.filter(since -> !since.isAfter(latestStart)).isPresent()
                 && offsets.lastProgress().filter(latestStart::isBefore).isEmpty()
                 && lastRun.filter(run -> run.start().isAfter(latestStart)).isEmpty();
     }

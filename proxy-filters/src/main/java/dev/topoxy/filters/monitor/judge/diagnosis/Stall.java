@@ -17,9 +17,8 @@ import java.util.OptionalInt;
  *
  * @param partitions at least one
  * @param since time of the last progress
- * @param suspects number of records from the committed offset on, among which a failure before the next commit must be
  */
-record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
+record Stall(List<PartitionOffsets> partitions, Instant since) {
 
     private static final int MIN_SUSPECTS = 100;
     private static final int MAX_ALTERNATIVES = 3;
@@ -38,7 +37,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                     List<PartitionOffsets> longest = waiting.stream()
                             .filter(partition -> since(partition, now).isBefore(since.plus(Application.INTERVAL)))
                             .toList();
-                    return new Stall(longest, since, suspects(longest.get(0), application));
+                    return new Stall(longest, since);
                 });
     }
 
@@ -99,6 +98,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since, long suspects) {
                                 each.topic(), each.partition(), backlog(each).offset(), suspects(each, application)))));
     }
 
+    /** Returns the number of records from the committed offset on, among which a failure before the next commit must be. */
     private static long suspects(PartitionOffsets partition, Application application) {
         double uncommitted = partition.arrivingPerSecond().orElse(0)
                 * application.offsets().commitInterval().toSeconds();
