@@ -1,6 +1,6 @@
 package dev.topoxy.store;
 
-import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.filter.RequestContext;
 import java.net.InetAddress;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;

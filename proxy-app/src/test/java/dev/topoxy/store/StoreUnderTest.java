@@ -1,6 +1,6 @@
 package dev.topoxy.store;
 
-import dev.topoxy.core.identity.RequestContext;
+import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.RejectedVersion;

@@ -2,8 +2,8 @@ package dev.topoxy.filters.monitor.observe.offset;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observers;
+import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.filter.Tap;
-import dev.topoxy.core.identity.RequestContext;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
 import dev.topoxy.filters.group.GroupKind;

@@ -1,4 +1,4 @@
-package dev.topoxy.core.identity;
+package dev.topoxy.core.filter;
 
 import java.net.InetAddress;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
