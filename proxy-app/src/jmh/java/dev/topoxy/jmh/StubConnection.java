@@ -62,6 +62,9 @@ final class StubConnection implements ClientConnection, Call, AuthorizableReques
     }
 
     @Override
+public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) { return sendToBroker(request, (short) newestVersion); }
+
+@Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
         return CompletableFuture.completedFuture(new MetadataResponseData());
     }

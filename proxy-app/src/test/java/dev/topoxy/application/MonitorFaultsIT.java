@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -157,7 +158,7 @@ class MonitorFaultsIT {
     @Test
     @Order(5)
     void a_stuck_event_loop_is_reported_while_it_is_stuck() throws Exception {
-        try (var fault = new Debugger(DEBUG_PORT, "FetchObserver", "responseStarted", thread -> {})) {
+        try (var fault = new Debugger(DEBUG_PORT, "RelayedRequest", "startResponse", thread -> {})) {
             await(() -> assertThat(metric("topoxy_event_loop_stuck_seconds")).isGreaterThanOrEqualTo(3));
         }
         await(() -> assertThat(metric("topoxy_event_loop_stuck_seconds")).isZero());
@@ -167,6 +168,19 @@ class MonitorFaultsIT {
 
     @Test
     @Order(6)
+    void clients_are_served_while_the_monitor_hangs_with_the_lock_of_a_group() throws Exception {
+        CountDownLatch hangs = new CountDownLatch(1);
+        try (var fault = new Debugger(DEBUG_PORT, "GroupMembers", "accepted", thread -> hangs.countDown())) {
+            await(() -> assertThat(hangs.getCount()).isZero());
+
+            assertRecordsAndDescriptionsFlow("lock");
+        }
+        // A scrape counts the groups, and waits for that lock.
+        assertNoRequestFailed();
+    }
+
+    @Test
+    @Order(7)
     void a_full_heap_share_of_the_monitor_takes_no_room_from_descriptions() throws Exception {
         try (var fault = new Debugger(DEBUG_PORT, "Snapshots", "advance", MonitorFaultsIT::fillShare)) {
             await(() -> assertThat(metric("topoxy_heap_share_rejections_total", "owner=\"groups\""))
@@ -188,6 +202,11 @@ class MonitorFaultsIT {
     }
 
     private static void assertClientsAreServed(String fault) throws Exception {
+        assertRecordsAndDescriptionsFlow(fault);
+        assertNoRequestFailed();
+    }
+
+    private static void assertRecordsAndDescriptionsFlow(String fault) throws Exception {
         assertRecordsFlow();
 
         String input = applications.get(0).setup().topics().orders();
@@ -206,6 +225,9 @@ class MonitorFaultsIT {
                 HttpRequest.newBuilder(URI.create("http://" + ADMIN + "/livez")).build();
         assertThat(HTTP.send(probe, HttpResponse.BodyHandlers.discarding()).statusCode())
                 .isEqualTo(200);
+    }
+
+    private static void assertNoRequestFailed() throws Exception {
         assertThat(metric("topoxy_connections_closed_total", "internal_error")).isZero();
         assertThat(metric("topoxy_filter_failures_total")).isZero();
     }

@@ -61,10 +61,10 @@ class HostileClientsIT {
         attackByShare.put("coordinator", Attack.named("long-names"));
         attackByShare.put("requests", Attack.named("costly-requests"));
         attackByShare.put("connections", Attack.named("silent-connections"));
-        // No client can notice that the share of the observers or of the verdicts is full.
+        // No client can notice that one of these shares is full.
         assertThat(Siege.shares())
                 .filteredOn(share -> !attackByShare.containsKey(share))
-                .containsExactly("observers", "verdicts");
+                .containsExactly("observers", "backlog", "verdicts");
 
         siege("full-shares", UNTHROTTLED).run(target -> {
             Attacks attacks = new Attacks(target);

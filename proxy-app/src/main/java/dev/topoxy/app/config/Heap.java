@@ -5,13 +5,14 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import java.util.List;
 
 /**
- * The division of the heap. All shares together take 64 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
+ * The division of the heap. All shares together take 67 % of it, and {@link dev.topoxy.core.limit.HeapPart} divides them
  * further. The rest is for the program, for garbage, and for what is bounded by a number of threads and the size of their
  * input.
  *
  * @param connections connections with their filters and pending requests
  * @param requests what filters hold while they handle a request: the request, the broker's responses and descriptions
  * @param observers copies of the frames that observers get
+ * @param backlog what event loops have seen, until the monitor applies it
  * @param coordinator streams groups, requests for their descriptions, and waiting versions
  * @param groups the monitor's groups, with their members, offsets and problems
  * @param verdicts the results of the last diagnosis, which all readers get
@@ -23,6 +24,7 @@ public record Heap(
         HeapShare connections,
         HeapShare requests,
         HeapShare observers,
+        HeapShare backlog,
         HeapShare coordinator,
         HeapShare groups,
         HeapShare verdicts,
@@ -45,6 +47,7 @@ public record Heap(
                         "New connections are closed, or replace those of clients that have not logged in"),
                 new HeapShare("requests", (viewer ? 1 : 16) * percent, "Large requests wait, or get a retriable error"),
                 new HeapShare("observers", percent, "Large requests are relayed, but not observed"),
+                new HeapShare("backlog", 3 * percent, "The busiest connections are relayed, but not observed"),
                 new HeapShare(
                         "coordinator",
                         (viewer ? 1 : 5) * percent,
@@ -61,7 +64,8 @@ public record Heap(
     }
 
     public List<HeapShare> shares() {
-        return List.of(connections, requests, observers, coordinator, groups, verdicts, store, telemetry, admin);
+        return List.of(
+                connections, requests, observers, backlog, coordinator, groups, verdicts, store, telemetry, admin);
     }
 
     /** Returns the effect and the fix for each share that has been full during the last minute. */

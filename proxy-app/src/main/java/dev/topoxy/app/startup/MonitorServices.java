@@ -63,6 +63,7 @@ final class MonitorServices implements AutoCloseable {
                 heap.groups(),
                 heap.telemetry(),
                 heap.verdicts(),
+                heap.backlog(),
                 telemetryMetrics);
         brokers = new AdminConnection(cluster, System::nanoTime);
         webhooks = new Webhooks(cluster, applications, heap.admin(), TaskRunner.SYSTEM);

@@ -32,12 +32,12 @@ class HeapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {61, 512, 65_536})
-    void the_shares_take_at_most_64_percent_of_the_heap(long mebibytes) {
+    void the_shares_take_at_most_67_percent_of_the_heap(long mebibytes) {
         for (Mode mode : Mode.values()) {
             assertThat(Heap.of(mebibytes * MIB, mode).shares().stream()
                             .mapToLong(HeapShare::capacity)
                             .sum())
-                    .isLessThanOrEqualTo(mebibytes * MIB * 64 / 100);
+                    .isLessThanOrEqualTo(mebibytes * MIB * 67 / 100);
         }
     }
 

@@ -37,6 +37,11 @@ public interface Call {
         return sendToBroker(request, (short) Math.min(version(), newest));
     }
 
+    /** Returns a response of the filter itself, and shows it to message observers as if it were the broker's. */
+    default <R extends ApiMessage> CompletableFuture<R> respond(ApiMessage request, R response) {
+        return CompletableFuture.completedFuture(response);
+    }
+
     /**
      * Sends a request to the broker over the client's broker connection, so that the client's permissions apply. The
      * client's later requests wait until the response has arrived. Other filters and observers do not see it.

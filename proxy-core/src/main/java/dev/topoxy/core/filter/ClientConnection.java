@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A client connection as its filters see it. All methods must be called on the connection's event loop. */
+/** A client connection as its filters and observers see it. They may only use it on the thread that calls them. */
 public interface ClientConnection {
 
     /** Returns the id that identifies this connection in logs. */
@@ -54,4 +55,12 @@ public interface ClientConnection {
      * for the response. The future fails if that is not possible now.
      */
     CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId);
+
+    /**
+     * Sends any other request like {@link #describeTopic}. The caller limits how often.
+     *
+     * @param newestVersion the version to use, unless the broker only has older ones
+     * @param <R> the response class of the API
+     */
+    <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion);
 }

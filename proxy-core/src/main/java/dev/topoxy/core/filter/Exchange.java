@@ -1,5 +1,6 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.wire.Batches;
 import dev.topoxy.core.wire.Field;
 import org.apache.kafka.common.Uuid;
 
@@ -38,4 +39,7 @@ public interface Exchange {
 
     /** Returns the {@link String#hashCode} of a string of ASCII characters. */
     int textHash(Field field);
+
+    /** Returns the batches of the current partition of a Fetch response. */
+    Batches batches();
 }

@@ -43,7 +43,7 @@ public non-sealed interface FieldObserver extends Observer {
 
     /**
      * Gets the next part of a selected field of bytes or records, from index {@code from} up to {@code to}. The chunk is
-     * about to be forwarded: do not change it, its indexes or its reference count.
+     * about to be forwarded: do not change it, its indexes or its reference count. A {@link Recorder} leaves out records.
      */
     default void content(Field field, ByteBuf chunk, int from, int to, Exchange exchange) {}
 

@@ -1,5 +1,7 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.wire.BatchHeaders;
+import dev.topoxy.core.wire.Batches;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FieldSelection;
@@ -41,6 +43,9 @@ final class FieldTap implements Exchange, FieldReader.Listener {
     private Field[] kept = {};
     private long[] keptNumbers = {};
     private String[] keptTexts = {};
+
+    /** Created with the first Fetch, because most connections have none. */
+    private @Nullable BatchHeaders headers;
 
     /** The readers are those of the connection, where one request and one response pass at a time. */
     FieldTap(FieldReader requests, FieldReader responses) {
@@ -118,7 +123,8 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         if (count == 0) {
             return null;
         }
-        responses.start(api, version, responseFields);
+        responses.start(
+                api, version, api == ApiKeys.FETCH ? responseFields | BatchHeaders.FIELDS.bits(false) : responseFields);
         tell(Step.RESPONSE_START, null);
         return responses;
     }
@@ -137,6 +143,25 @@ final class FieldTap implements Exchange, FieldReader.Listener {
         }
     }
 
+    void omitRecords(Batches batches) {
+        if (count > 0) {
+            responses.omitContent();
+            headers().adopt(batches);
+        }
+    }
+
+    private BatchHeaders headers() {
+        if (headers == null) {
+            headers = new BatchHeaders();
+        }
+        return headers;
+    }
+
+    @Override
+    public Batches batches() {
+        return headers().batches();
+    }
+
     /** Ignores the rest of the exchange. */
     void stop() {
         count = 0;
@@ -144,16 +169,25 @@ final class FieldTap implements Exchange, FieldReader.Listener {
 
     @Override
     public void arrayStarted(Field array) {
+        if (array == BatchHeaders.ABORTED) {
+            headers().reset();
+        }
         tell(Step.ARRAY, array);
     }
 
     @Override
     public void elementEnded(Field array) {
+        if (array == BatchHeaders.ABORTED) {
+            headers().aborted(responses);
+        }
         tell(Step.ELEMENT, array);
     }
 
     @Override
     public void content(Field field, ByteBuf chunk, int from, int to) {
+        if (field == BatchHeaders.RECORDS) {
+            headers().read(chunk, from, to);
+        }
         for (int i = 0; i < count; i++) {
             FieldObserver observer = observers[i];
             try {

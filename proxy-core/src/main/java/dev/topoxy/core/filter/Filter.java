@@ -1,7 +1,6 @@
 package dev.topoxy.core.filter;
 
 import dev.topoxy.core.wire.ApiVersionRange;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -59,11 +58,6 @@ public interface Filter<Q extends ApiMessage, R extends ApiMessage> {
      */
     default boolean onlyChangesResponses() {
         return false;
-    }
-
-    /** Returns observers of the same connection that share state with this filter. Called once. */
-    default List<Observer> observers() {
-        return List.of();
     }
 
     /**

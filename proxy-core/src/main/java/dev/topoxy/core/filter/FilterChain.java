@@ -119,6 +119,12 @@ public final class FilterChain implements Filter<ApiMessage, ApiMessage> {
         }
 
         @Override
+        public <R extends ApiMessage> CompletableFuture<R> respond(ApiMessage request, R response) {
+            observers.exchanged(apiKey(), request, response, context());
+            return CompletableFuture.completedFuture(response);
+        }
+
+        @Override
         public short version() {
             return call.version();
         }

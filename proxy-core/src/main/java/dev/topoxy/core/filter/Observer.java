@@ -9,7 +9,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * and its exceptions are logged and counted. In return, it may miss an exchange: one that is invalid or does not fit into that
  * memory, or whose version kafka-clients does not know.
  *
- * <p>All methods are called on the connection's event loop, and must return at once.
+ * <p>All methods are called on the connection's event loop, and must return at once. Behind a {@link Recorder}, they are
+ * called later, by the thread that applies its {@link Backlog}.
  */
 public sealed interface Observer permits MessageObserver, FieldObserver, LoginObserver {
     /** Returns the API that this observer watches. */

@@ -37,6 +37,7 @@ public final class Observers {
     private final FieldReader responses = new FieldReader(false);
     private final ArrayDeque<Tap> idleTaps = new ArrayDeque<>(FREE_TAPS);
     private int openTaps;
+    private @Nullable Recorder recorder;
 
     /**
      * @param memory the share for copies of frames
@@ -61,6 +62,10 @@ public final class Observers {
         for (int i = 0; i < apiKeys.length; i++) {
             apiKeys[i] = observers.get(i).apiKey().id;
             fieldObservers[i] = observers.get(i) instanceof FieldObserver fields ? fields : null;
+            if (observers.get(i) instanceof Recorder found) {
+                recorder = found;
+                found.attach(memory, contexts);
+            }
         }
     }
 
@@ -94,6 +99,20 @@ public final class Observers {
         }
         if (tap != null && copying != null) {
             tap.add(messageTap(ApiKeys.forId(apiKey), copying));
+        }
+        return recorder != null && recorder.records(apiKey, version)
+                ? record(recorder, tap, ApiKeys.forId(apiKey), version)
+                : tap;
+    }
+
+    private @Nullable Tap record(Recorder by, @Nullable Tap opened, ApiKeys api, short version) {
+        Tap tap = opened == null ? open(api, version) : opened;
+        try {
+            if (tap != null) {
+                tap.add(by.start(api, version));
+            }
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            ObserverGuard.failed(api, e);
         }
         return tap;
     }
@@ -161,6 +180,10 @@ public final class Observers {
 
     /** Shows the observers an exchange between the last filter and the broker. Never throws. */
     void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
+        Recorder by = recorder;
+        if (by != null) {
+            ObserverGuard.run(api.name(), () -> by.exchanged(api, request, response, client));
+        }
         List<Observer> interested = interestedIn(api);
         if (!interested.isEmpty()) {
             deliver(interested, (ApiMessage) request.duplicate(), (ApiMessage) response.duplicate(), client);

@@ -1,5 +1,6 @@
 package dev.topoxy.core.filter;
 
+import dev.topoxy.core.wire.Batches;
 import dev.topoxy.core.wire.FieldReader;
 import dev.topoxy.core.wire.FrameSink;
 import io.netty.buffer.ByteBuf;
@@ -17,6 +18,7 @@ public final class Tap implements FrameSink {
 
     private ApiKeys api = ApiKeys.API_VERSIONS;
     private @Nullable MessageTap messages;
+    private @Nullable RecordedExchange recorded;
     private @Nullable FrameSink next;
     private boolean open;
 
@@ -39,6 +41,10 @@ public final class Tap implements FrameSink {
         messages = observers;
     }
 
+    void add(RecordedExchange exchange) {
+        recorded = exchange;
+    }
+
     /** Returns the sink for the request, which shows it to the observers and then passes it on. */
     public FrameSink before(FrameSink sink) {
         next = sink;
@@ -50,11 +56,14 @@ public final class Tap implements FrameSink {
     public void accept(ByteBuf bytes, boolean last) {
         fields.request(bytes, last);
         try {
+            if (recorded != null) {
+                recorded.request(bytes, last);
+            }
             if (messages != null) {
                 messages.request(bytes);
             }
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            dropMessages(e);
+            dropCopies(e);
         }
         Objects.requireNonNull(next).accept(bytes, last);
     }
@@ -67,30 +76,44 @@ public final class Tap implements FrameSink {
 
     /** Starts the response. Returns the reader that {@link #response} passes each chunk to, or null if there is none. */
     public @Nullable FieldReader startResponse() {
-        return fields.startResponse();
+        FieldReader reader = fields.startResponse();
+        FieldReader ofRecorder = recorded == null ? null : recorded.startResponse();
+        return reader == null ? ofRecorder : reader;
+    }
+
+    /** Continues after the records that would be next in the response. */
+    void omitRecords(Batches batches) {
+        fields.omitRecords(batches);
     }
 
     /** Reads the next bytes of the response, starting with the size field. */
     public void response(ByteBuf bytes, boolean last) {
         fields.response(bytes, last);
         try {
+            if (recorded != null) {
+                recorded.response(bytes, last);
+            }
             if (messages != null) {
                 messages.response(bytes, last);
             }
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            dropMessages(e);
+            dropCopies(e);
         }
         if (last) {
             release();
         }
     }
 
-    private void dropMessages(Throwable failure) {
-        releaseMessages();
+    private void dropCopies(Throwable failure) {
+        releaseCopies();
         ObserverGuard.failed(api, failure);
     }
 
-    private void releaseMessages() {
+    private void releaseCopies() {
+        if (recorded != null) {
+            recorded.release();
+            recorded = null;
+        }
         if (messages != null) {
             messages.release();
             messages = null;
@@ -102,7 +125,7 @@ public final class Tap implements FrameSink {
         if (open) {
             open = false;
             fields.stop();
-            releaseMessages();
+            releaseCopies();
             owner.released(this);
         }
     }

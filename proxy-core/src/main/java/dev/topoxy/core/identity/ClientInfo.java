@@ -2,6 +2,7 @@ package dev.topoxy.core.identity;
 
 import dev.topoxy.core.address.ListenerEndpoint;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -16,6 +17,8 @@ public final class ClientInfo {
     private final ListenerEndpoint endpoint;
     private SecurityProtocol protocol;
     private KafkaPrincipal principal;
+    private long loggedInAt;
+    private long loginLifetimeMs;
 
     /**
      * @param address address of the client; taken from the PROXY header if another proxy forwarded the connection
@@ -45,6 +48,18 @@ public final class ClientInfo {
 
     public KafkaPrincipal principal() {
         return principal;
+    }
+
+    /** Returns whether the client must log in again within the given time, or the broker closes the connection (KIP-368). */
+    public boolean loginExpiresWithin(Duration time) {
+        return loginLifetimeMs > 0
+                && time.plusNanos(System.nanoTime() - loggedInAt).toMillis() >= loginLifetimeMs;
+    }
+
+    /** Notes for how long the broker has accepted the client, or 0 for no limit. */
+    void loginLasts(long millis) {
+        loggedInAt = System.nanoTime();
+        loginLifetimeMs = millis;
     }
 
     /**

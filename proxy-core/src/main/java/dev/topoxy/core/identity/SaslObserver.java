@@ -118,6 +118,7 @@ public final class SaslObserver {
             }
             return call.<SaslAuthenticateResponseData>sendToBroker(request, call.version())
                     .thenApply(response -> {
+                        client.loginLasts(response.sessionLifetimeMs());
                         if (response.errorCode() != Errors.NONE.code()) {
                             failures.loginFailed(
                                     claimed,

@@ -6,7 +6,6 @@ import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.FilterChain;
-import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.Observers;
 import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.identity.ClientInfo;
@@ -19,10 +18,12 @@ import dev.topoxy.core.wire.FrameDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -57,6 +58,9 @@ final class FilteredConnection implements ClientConnection {
 
     private static final long LOOKUP_PERIOD_NANOS = 10_000_000_000L;
 
+    /** A request of the proxy may wait this long behind those of the client. */
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+
     private final Relay relay;
     private final Session session;
     private final SessionSettings settings;
@@ -83,16 +87,17 @@ final class FilteredConnection implements ClientConnection {
     private long lookupsSince;
     private @Nullable FilteredRequest waiting;
 
+    /** Completes with the client's next request that is no login. Null unless requests of the proxy wait for that. */
+    private @Nullable CompletableFuture<Void> nextRequest;
+
     /** Creates the filters of a connection. They can send requests to the broker immediately. */
     FilteredConnection(Session session, Relay relay) {
         this.session = session;
         this.relay = relay;
         settings = session.settings();
         decodeAccount = settings.decodeBudget().newAccount();
-        List<Observer> watching = new ArrayList<>();
         List<Filter<?, ?>> filters = new ArrayList<>(settings.features().filters(this));
-        filters.forEach(filter -> watching.addAll(filter.observers()));
-        observers = new Observers(watching, settings.observerMemory(), this::contextOf);
+        observers = new Observers(List.of(), settings.observerMemory(), this::contextOf);
         filters.addAll(
                 settings.connector().logsIn()
                         ? new SaslRejection().filters()
@@ -119,6 +124,9 @@ final class FilteredConnection implements ClientConnection {
             observers.attach(settings.features().observers(this));
         }
         loggingIn = apiKey == ApiKeys.SASL_HANDSHAKE.id || apiKey == ApiKeys.SASL_AUTHENTICATE.id;
+        if (!loggingIn) {
+            resumeQuestions();
+        }
         int text = index + FrameDecoder.REQUEST_HEADER_BYTES + Short.BYTES;
         if (!clientIdSettled && text <= bytes.writerIndex()) {
             int length = Math.max(0, Math.min(bytes.getShort(text - Short.BYTES), Client.MAX_ID_LENGTH));
@@ -199,6 +207,7 @@ final class FilteredConnection implements ClientConnection {
 
     /** Drops the waiting request, if there is one. Called when the connection has ended. */
     void release() {
+        resumeQuestions();
         if (waiting != null) {
             waiting.drop();
             waiting = null;
@@ -333,19 +342,66 @@ final class FilteredConnection implements ClientConnection {
                 .setTopics(
                         List.of(new MetadataRequestTopic().setTopicId(topicId).setName(null)))
                 .setAllowAutoTopicCreation(false);
-        // An observer asks in the middle of a response.
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(this::sendIfHarmless, eventLoop())
-                .thenApply(MetadataResponseData.class::cast);
+        return whenLoginHolds(() -> sendIfHarmless(request)).thenApply(MetadataResponseData.class::cast);
     }
 
-    /** A broker closes the connection if it gets an unknown version, or another request during a login. */
+    @Override
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return whenLoginHolds(() -> brokerApis().thenCompose(apis -> sendAsClient(request, newestVersion, apis)));
+    }
+
+    private <R extends ApiMessage> CompletableFuture<R> sendAsClient(
+            ApiMessage request, int newestVersion, BrokerApis apis) {
+        short version = apis.range(ApiKeys.forId(request.apiKey()))
+                .flatMap(ApiVersionRange.of(0, newestVersion)::intersect)
+                .orElseThrow(() -> new UnsupportedVersionException("No common version with the broker."))
+                .max();
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(request.apiKey())
+                .setRequestApiVersion(version)
+                .setClientId(clientId);
+        FilterCall call = new FilterCall(session, relay, this, header);
+        return call.<R>sendToBroker(request, version).whenComplete((response, failure) -> call.release());
+    }
+
+    /**
+     * Sends a request from a task of the event loop, when that cannot make the broker close the connection. This
+     * happens during a login, and after it has expired. An idle client only renews it before its next request.
+     */
+    private <R> CompletableFuture<R> whenLoginHolds(Supplier<CompletableFuture<R>> send) {
+        return proofOfLogin()
+                .thenComposeAsync(
+                        any -> loggingIn || relay.isEnding()
+                                ? CompletableFuture.failedFuture(
+                                        new IllegalStateException("The connection cannot take a request."))
+                                : send.get(),
+                        eventLoop());
+    }
+
+    private CompletableFuture<Void> proofOfLogin() {
+        if (relay.isEnding() || (!loggingIn && !session.clientInfo().loginExpiresWithin(LONGEST_WAIT))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (nextRequest == null) {
+            nextRequest = new CompletableFuture<>();
+        }
+        return nextRequest;
+    }
+
+    private void resumeQuestions() {
+        if (nextRequest != null) {
+            nextRequest.complete(null);
+            nextRequest = null;
+        }
+    }
+
+    /** A broker closes the connection if it gets an unknown version. */
     private CompletableFuture<ApiMessage> sendIfHarmless(MetadataRequestData request) {
         boolean supported = knownBrokerApis()
                 .flatMap(apis -> apis.range(ApiKeys.METADATA))
                 .filter(versions -> versions.contains(METADATA_BY_ID))
                 .isPresent();
-        if (!supported || loggingIn || relay.isEnding() || !tryCountLookup()) {
+        if (!supported || !tryCountLookup()) {
             return CompletableFuture.failedFuture(new IllegalStateException("The connection cannot take a request."));
         }
         return relay.send(request, METADATA_BY_ID, "", frameBytes -> frameBytes <= MAX_TOPIC_BYTES);

@@ -141,6 +141,18 @@ public final class FieldReader {
         }
     }
 
+    /** Continues after the field of bytes whose length was the end of the last chunk. Its content will not follow. */
+    public void omitContent() {
+        bytesLeft -= walker.length();
+        contentLeft = 0;
+        walker.omitContent();
+    }
+
+    /** Returns whether the {@link Listener} has got all parts of the current field of bytes. */
+    public boolean hasEndedContent() {
+        return contentLeft == 0;
+    }
+
     private FieldText textOf(Field field) {
         FieldText text = texts[field.slot()];
         if (text == null) {

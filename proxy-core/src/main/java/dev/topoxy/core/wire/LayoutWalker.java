@@ -193,6 +193,11 @@ public final class LayoutWalker {
         }
     }
 
+    /** Continues after the string or bytes that the walker is within, as if they had passed. */
+    void omitContent() {
+        skip = 0;
+    }
+
     /** Returns the index of the next byte to parse in the latest chunk. */
     public int position() {
         return position;

@@ -11,6 +11,8 @@ import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestFilter;
 import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -21,7 +23,10 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -98,6 +103,45 @@ class ProxyRequestsTest extends AbstractFilteredRelayTest {
                             .throttleTimeMs())
                     .isEqualTo(100);
         }
+    }
+
+    /** A broker closes a connection whose login has expired, unless the request is a new login. */
+    @Test
+    void a_question_waits_for_the_next_request_of_a_client_whose_login_is_about_to_expire() throws Exception {
+        CompletableFuture<ClientConnection> opened = new CompletableFuture<>();
+        try (ScriptedBroker broker = ScriptedBroker.responding(ProxyRequestsTest::acceptBriefly);
+                TestProxy proxy = TestProxy.of(List.of(broker.address()), connection -> {
+                    opened.complete(connection);
+                    return List.of();
+                });
+                Wire client = proxy.connect()) {
+            client.send(Frames.request(1, 1, new SaslAuthenticateRequestData()), opaque(2));
+            client.read();
+            client.read();
+            ClientConnection connection = opened.get();
+
+            var answer = connection
+                    .eventLoop()
+                    .submit(() -> connection.<MetadataResponseData>ask(new MetadataRequestData(), 12))
+                    .get();
+            // A question that did not wait would have been sent before this task runs.
+            connection.eventLoop().submit(() -> {}).get();
+            client.send(opaque(3));
+
+            assertThat(answer).succeedsWithin(Duration.ofSeconds(30));
+            List<Request> received = List.of(broker.received(), broker.received(), broker.received());
+            assertThat(received.subList(1, 3))
+                    .extracting(Request::correlationId)
+                    .containsExactly(2, 3);
+        }
+    }
+
+    private static byte[] acceptBriefly(Request request) {
+        if (request.apiKey() == ApiKeys.SASL_AUTHENTICATE.id) {
+            return Frames.response(
+                    1, request.correlationId(), new SaslAuthenticateResponseData().setSessionLifetimeMs(1));
+        }
+        return request.apiKey() == API ? respond(request) : describeTopics(request);
     }
 
     private static CompletableFuture<Integer> countDescribed(ClientConnection connection, int topics) {

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.group;
 
 import dev.topoxy.core.filter.Call;
+import dev.topoxy.core.filter.ClientConnection;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 public final class GroupQueries {
 
     /** The newest usable version. From version 6 on, brokers return an error for a streams group. */
-    private static final int DESCRIBE_GROUPS_VERSION = 5;
+    public static final int DESCRIBE_GROUPS_VERSION = 5;
 
     private static final int HEARTBEAT_VERSION = 4;
 
@@ -91,9 +92,10 @@ public final class GroupQueries {
      * Returns whether the client has READ on the group, even if the broker is not the group's coordinator. All brokers
      * check READ before they reject a heartbeat without a member id.
      */
-    public static CompletableFuture<Boolean> hasReadAccess(Call call, String groupId) {
+    public static CompletableFuture<Boolean> hasReadAccess(ClientConnection connection, String groupId) {
         HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(groupId);
-        return GroupQueries.<HeartbeatResponseData>send(call, request, HEARTBEAT_VERSION)
+        return connection
+                .<HeartbeatResponseData>ask(request, HEARTBEAT_VERSION)
                 .thenApply(response -> response.errorCode() != Errors.GROUP_AUTHORIZATION_FAILED.code());
     }
 

@@ -21,7 +21,7 @@ import dev.topoxy.filters.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.filters.monitor.model.discovery.Discovery;
 import dev.topoxy.filters.monitor.observe.group.ConsumerGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.group.MemberCountFilter;
+import dev.topoxy.filters.monitor.observe.group.StreamsRosters;
 import dev.topoxy.filters.monitor.observe.group.classic.ClassicGroups;
 import dev.topoxy.filters.monitor.observe.offset.BrokerQueries;
 import dev.topoxy.filters.monitor.observe.offset.OffsetFeature;
@@ -37,6 +37,8 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +58,8 @@ public final class Monitor implements Feature, AutoCloseable {
 
     private final MonitorSetup setup;
     private final Coordinator coordinator;
+    private final Observations observations;
+    private final InstantSource present;
     private final TaskRunner runner;
     private final ModelClock clock;
     private final BrokerQueries queries;
@@ -81,11 +85,13 @@ public final class Monitor implements Feature, AutoCloseable {
     private volatile Feature features = Feature.NONE;
 
     /** Creates a monitor that learns nothing until it is configured. */
-    public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner runner) {
+    public Monitor(MonitorSetup setup, Coordinator coordinator, BrokerQueries queries, TaskRunner system) {
         this.setup = setup;
         this.coordinator = coordinator;
         this.queries = queries;
-        this.runner = runner;
+        observations = new Observations(setup.cluster(), setup.backlogShare(), system);
+        present = system.clock();
+        runner = new TaskRunner(observations);
         clock = runner.clock();
         HeapShare share = setup.groupsShare();
         groups = new GroupRegistry(share, clock::nanoTime, clock);
@@ -115,11 +121,11 @@ public final class Monitor implements Feature, AutoCloseable {
         observers = Feature.inOrder(List.of(
                 waits.observers(),
                 groups,
-                new ClassicGroups(groups, share),
-                new ConsumerGroups(groups, traffic.names()::nameOf),
                 traffic,
                 offsets,
-                clients));
+                clients,
+                new ClassicGroups(groups, share),
+                new ConsumerGroups(groups, traffic.names()::nameOf)));
         snapshots = new Snapshots(
                 newSources(),
                 fleet,
@@ -145,7 +151,7 @@ public final class Monitor implements Feature, AutoCloseable {
         diagnoses.repeat(
                 () -> Application.INTERVAL,
                 () -> diagnostician.health().measure(() -> {
-                    waits.sample();
+                    observations.catchUp(waits::sample);
                     diagnostician.diagnoseAll();
                 }));
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
@@ -231,13 +237,10 @@ public final class Monitor implements Feature, AutoCloseable {
     }
 
     private Feature attach() {
-        // Members are only counted where heartbeats are decoded anyway.
-        Feature memberCounts =
-                coordinator.hasStore() ? connection -> List.of(new MemberCountFilter(groups)) : Feature.NONE;
         return Feature.inOrder(List.of(
-                memberCounts,
                 telemetry.map(each -> each.feature(fleet::mayHaveMember)).orElse(Feature.NONE),
-                observers));
+                observers,
+                coordinator.hasStore() ? new StreamsRosters(groups) : Feature.NONE));
     }
 
     private ApplicationSources newSources() {
@@ -264,33 +267,42 @@ public final class Monitor implements Feature, AutoCloseable {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {
-        return features.observers(connection);
+        return List.of(observations.recorder(connection, features, this::missed));
     }
 
-    @Override
-    public void clusterIdReported(String clusterId) {
-        features.clusterIdReported(clusterId);
+    private void missed(Optional<ClientConnection> connection) {
+        Instant now = present.instant();
+        connection
+                .map(known -> traffic.attribution().of(known).possibleGroupIds())
+                .ifPresentOrElse(
+                        ids -> groups.gaps().add(ids, now), () -> groups.gaps().addForAll(now));
     }
 
     @Override
     public void connectFailed(Broker broker, String reason) {
-        features.connectFailed(broker, reason);
+        observations.offer(reason, () -> features.connectFailed(broker, reason));
     }
 
     @Override
     public void relayStalled(Duration length) {
-        groups.pauses().stalled(length);
-        features.relayStalled(length);
+        observations.offer(length, () -> {
+            groups.pauses().stalled(length);
+            features.relayStalled(length);
+        });
     }
 
-    /** Returns the topics that a group is seen to read. */
+    /** Returns the topics that a group was seen to read at the last diagnosis. Takes no lock. */
     public Set<String> inputs(String groupId) {
-        return traffic.inputs(groupId);
+        return diagnostician
+                .verdicts()
+                .find(groupId)
+                .<Set<String>>map(verdict -> verdict.application().topicUse().inputs())
+                .orElse(Set.of());
     }
 
     /** Drops the members of a streams group that the broker no longer has. */
     public void forget(String groupId) {
-        groups.forget(groupId);
+        observations.offer(groupId, () -> groups.forget(groupId));
     }
 
     /** Stores the checkpoints and timelines, and sends last summaries. Blocks for a few seconds at most. */
@@ -299,6 +311,7 @@ public final class Monitor implements Feature, AutoCloseable {
         diagnoses.close();
         brokerChecks.close();
         signsOfLife.close();
+        observations.close();
         diagnostician.health().guard(diagnostician::close);
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();

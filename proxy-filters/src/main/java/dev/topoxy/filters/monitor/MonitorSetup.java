@@ -13,6 +13,7 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
  * @param groupsShare holds groups, members, offsets and problems
  * @param telemetryShare holds the metrics that clients report
  * @param verdictsShare holds the results of the last diagnosis
+ * @param backlogShare holds what event loops have seen, until the monitor applies it
  */
 public record MonitorSetup(
         String cluster,
@@ -22,5 +23,6 @@ public record MonitorSetup(
         HeapShare groupsShare,
         HeapShare telemetryShare,
         HeapShare verdictsShare,
+        HeapShare backlogShare,
 
         TelemetryListener telemetryListener) {}

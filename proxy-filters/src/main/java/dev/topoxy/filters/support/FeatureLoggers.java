@@ -17,6 +17,7 @@ public final class FeatureLoggers {
 
     /** The first match counts. */
     private static final List<Prefix> PREFIXES = List.of(
+            new Prefix(ROOT + "monitor.observe.group.RosterQuery", ROOT + "group.RosterFilter"),
             new Prefix(ROOT + "monitor.share.transport.", ROOT + "description.store.kafka."),
             new Prefix(ROOT + "monitor.observe.", ROOT),
             new Prefix(ROOT + "monitor.share.", ROOT),

@@ -33,6 +33,10 @@ public final class TaskRunner {
         this.backend = backend;
     }
 
+    public Backend backend() {
+        return backend;
+    }
+
     public ModelClock clock() {
         return backend.clock();
     }

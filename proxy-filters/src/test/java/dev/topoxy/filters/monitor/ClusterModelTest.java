@@ -104,6 +104,7 @@ class ClusterModelTest {
 
         join("shop");
         leave(model, "shop");
+        time.runDue();
 
         assertThat(share.shortage())
                 .contains("The heap share for groups is full. Restarts may be missing. Raise -Xmx.");

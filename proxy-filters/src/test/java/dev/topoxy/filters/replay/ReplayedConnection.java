@@ -24,7 +24,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -33,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -74,9 +72,6 @@ final class ReplayedConnection implements ClientConnection {
     private final Map<RoundTrip, Tap> taps = new HashMap<>();
     private final Map<RoundTrip, CompletableFuture<ApiMessage>> filtered = new LinkedHashMap<>();
 
-    /** Topics that an observer has asked for in the middle of a frame. */
-    private final Queue<Runnable> lookups = new ArrayDeque<>();
-
     private Client client;
     private boolean clientSettled;
     private boolean observed;
@@ -95,10 +90,7 @@ final class ReplayedConnection implements ClientConnection {
                 KafkaPrincipal.ANONYMOUS);
         client = clientNamed("");
         List<Filter<?, ?>> filters = new ArrayList<>(model.filters(this));
-        observers = new Observers(
-                filters.stream().flatMap(filter -> filter.observers().stream()).toList(),
-                HeapShare.unlimited(),
-                this::contextOf);
+        observers = new Observers(List.of(), HeapShare.unlimited(), this::contextOf);
         filters.addAll(new SaslObserver(info, NO_RAW_TOKENS, observers::loginFailed).filters());
         FilterChain.of(filters, observers).forEach(chain -> chains.put(chain.apiKey(), chain));
     }
@@ -121,7 +113,6 @@ final class ReplayedConnection implements ClientConnection {
         } else {
             relay(trip);
         }
-        answerLookups();
     }
 
     private void relay(RoundTrip trip) {
@@ -140,13 +131,6 @@ final class ReplayedConnection implements ClientConnection {
             tap.response(trip.responseFrame(), true);
         } else if (awaited != null) {
             awaited.complete(trip.response().orElseThrow().body());
-        }
-        answerLookups();
-    }
-
-    private void answerLookups() {
-        while (!lookups.isEmpty()) {
-            lookups.remove().run();
         }
     }
 
@@ -222,12 +206,18 @@ final class ReplayedConnection implements ClientConnection {
         return CompletableFuture.completedFuture(TestConnection.CLUSTER_ID);
     }
 
+    @SuppressWarnings("unchecked")
+    @Override
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return brokerApis().thenApply(apis -> (R) brokers.answer(request, (short) newestVersion));
+    }
+
     @Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
         var request = new MetadataRequestData()
                 .setTopics(
                         List.of(new MetadataRequestTopic().setTopicId(topicId).setName(null)));
-        return CompletableFuture.supplyAsync(() -> brokers.metadata(request), lookups::add);
+        return CompletableFuture.completedFuture(brokers.metadata(request));
     }
 
     /** The client's request gets its recorded response, at its time. The proxy's own requests are answered at once. */

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.replay;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.monitor.Applications;
 import dev.topoxy.filters.monitor.model.application.Norm;
@@ -53,6 +54,7 @@ final class ReplayedProxy {
     private final VirtualProcess process;
     private final RecordedBrokers brokers;
     private final ClusterModel model;
+    private final HeapShare backlogShare = HeapShare.ofBytes(2 << 20);
 
     /** The frames that have arrived during a pause. */
     private final Queue<Runnable> backlog = new ArrayDeque<>();
@@ -85,7 +87,8 @@ final class ReplayedProxy {
         model = wiring.apply(TestModel.on(process.runner())
                         .mode(mode)
                         .queries(brokers)
-                        .norms(norms(tape.recording())))
+                        .norms(norms(tape.recording()))
+                        .backlog(backlogShare))
                 .start();
         model.clusterIdReported(TestConnection.CLUSTER_ID);
     }
@@ -103,6 +106,10 @@ final class ReplayedProxy {
 
     int number() {
         return number;
+    }
+
+    HeapShare backlog() {
+        return backlogShare;
     }
 
     Mode mode() {

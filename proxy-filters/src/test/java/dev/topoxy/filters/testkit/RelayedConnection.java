@@ -81,6 +81,11 @@ public final class RelayedConnection extends TestConnection {
     }
 
     @Override
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return new CompletableFuture<>();
+    }
+
+    @Override
     public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
         described.add(topicId);
         return description;

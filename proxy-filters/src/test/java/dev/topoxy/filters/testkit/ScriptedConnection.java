@@ -14,6 +14,7 @@ import dev.topoxy.core.filter.RequestContext;
 import dev.topoxy.core.filter.Tap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.wire.FrameSink;
+import dev.topoxy.filters.group.BrokerVersions;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -46,7 +47,6 @@ public final class ScriptedConnection extends TestConnection {
         this.broker = broker;
         List<Filter<?, ?>> attached = features.filters(this);
         this.observers = new ArrayList<>(features.observers(this));
-        attached.forEach(filter -> observers.addAll(filter.observers()));
         this.watching = new Observers(
                 observers,
                 HeapShare.unlimited(),
@@ -139,6 +139,13 @@ public final class ScriptedConnection extends TestConnection {
     @Override
     public Client client() {
         return new Client(clientId, address, KafkaPrincipal.ANONYMOUS);
+    }
+
+    @Override
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return brokerApis()
+                .thenCompose(apis -> broker.send(
+                        request, BrokerVersions.newest(apis, ApiKeys.forId(request.apiKey()), newestVersion)));
     }
 
     @Override

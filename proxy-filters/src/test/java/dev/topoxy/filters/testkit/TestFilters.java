@@ -20,7 +20,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.group.MemberCountFilter;
+import dev.topoxy.filters.monitor.observe.group.StreamsRosters;
 import dev.topoxy.filters.support.KafkaAccess;
 import java.time.InstantSource;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class TestFilters implements Feature, AutoCloseable {
                 descriptions.restarts(),
                 new DeploymentFilters(deployments, descriptions, groupId -> Set.of()),
                 registry,
-                connection -> List.of(new MemberCountFilter(registry)),
+                new StreamsRosters(registry),
                 descriptions));
     }
 

@@ -33,6 +33,7 @@ public final class TestModel {
     private boolean ownApplicationsOnly;
     private HeapShare groupsShare = HeapShare.unlimited();
     private HeapShare telemetryShare = HeapShare.unlimited();
+    private HeapShare backlogShare = HeapShare.unlimited();
     private BrokerQueries queries;
     private Optional<CoordinatorSettings> descriptions = Optional.empty();
     private Optional<TelemetrySettings> telemetry = Optional.of(TelemetrySettings.DEFAULT);
@@ -68,6 +69,11 @@ public final class TestModel {
     public TestModel heap(HeapShare forGroups, HeapShare forTelemetry) {
         groupsShare = forGroups;
         telemetryShare = forTelemetry;
+        return this;
+    }
+
+    public TestModel backlog(HeapShare value) {
+        backlogShare = value;
         return this;
     }
 
@@ -111,6 +117,7 @@ public final class TestModel {
                 groupsShare,
                 telemetryShare,
                 HeapShare.unlimited(),
+                backlogShare,
                 TelemetryListener.NONE);
 
         var coordinator = new Coordinator(

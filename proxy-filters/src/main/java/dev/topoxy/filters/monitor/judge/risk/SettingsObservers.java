@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The observers that feed a {@link ClientSettingsTracker}. The settings of a client never change, so a connection reports
- * them rarely, and allocates nothing in between. Each is confined to the event loop of its connection.
+ * them rarely, and allocates nothing in between.
  */
 final class SettingsObservers {
 

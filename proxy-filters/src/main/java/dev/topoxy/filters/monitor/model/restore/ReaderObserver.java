@@ -11,11 +11,9 @@ import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.MemberEvent.Profile;
 import dev.topoxy.filters.monitor.model.restore.ChangelogReader.Owner;
-import dev.topoxy.filters.monitor.observe.offset.BatchHeaders;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution;
 import dev.topoxy.filters.monitor.observe.traffic.ClientRole;
 import dev.topoxy.filters.monitor.observe.traffic.TopicNames;
-import io.netty.buffer.ByteBuf;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,7 +27,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Feeds the {@link TrackedReader} of one connection. Runs on its event loop. */
+/** Feeds the {@link TrackedReader} of one connection. */
 final class ReaderObserver implements FieldObserver {
     private static final Field ASKED_NAME = Field.inRequest(ApiKeys.FETCH, "topics.topic");
     private static final Field ASKED_ID = Field.inRequest(ApiKeys.FETCH, "topics.topic_id");
@@ -44,7 +42,6 @@ final class ReaderObserver implements FieldObserver {
     private static final Field END = response("partitions.high_watermark");
     private static final Field START = response("partitions.log_start_offset");
     private static final Field OTHER_REPLICA = response("partitions.preferred_read_replica");
-    private static final Field RECORDS = response("partitions.records");
     private static final FieldSelection FIELDS = FieldSelection.of(
             ASKED_NAME,
             ASKED_ID,
@@ -58,8 +55,7 @@ final class ReaderObserver implements FieldObserver {
             ERROR,
             END,
             START,
-            OTHER_REPLICA,
-            RECORDS);
+            OTHER_REPLICA);
 
     private static final Pattern CLIENT_ID =
             Pattern.compile("(.+?)-(?:(StreamThread|StateUpdater)-(\\d{1,9})-.+|global-consumer)");
@@ -74,8 +70,6 @@ final class ReaderObserver implements FieldObserver {
     /** Weak, because a connection must not keep what the heap share has evicted. */
     private @Nullable WeakReference<TrackedReader> tracked;
 
-    private @Nullable BatchHeaders batches;
-    private long delivered = -1;
     private int measuredSize;
 
     /** Whether a request has passed that could not be recorded, because its group or topic was not known yet. */
@@ -151,14 +145,6 @@ final class ReaderObserver implements FieldObserver {
     }
 
     @Override
-    public void content(Field field, ByteBuf chunk, int from, int to, Exchange exchange) {
-        if (batches == null) {
-            batches = BatchHeaders.ofAll((first, next, content) -> delivered = next);
-        }
-        batches.read(chunk, from, to);
-    }
-
-    @Override
     public void elementEnded(Field array, Exchange exchange) {
         TrackedReader reader = reader();
         if (array == ASKED) {
@@ -179,10 +165,6 @@ final class ReaderObserver implements FieldObserver {
         if (reader != null && topic != null) {
             served(reader, topic, exchange);
         }
-        delivered = -1;
-        if (batches != null) {
-            batches.reset();
-        }
     }
 
     private void served(TrackedReader reader, String topic, Exchange exchange) {
@@ -193,7 +175,13 @@ final class ReaderObserver implements FieldObserver {
             // The consumer goes on at the same offset.
             missesThis |= exchange.number(ERROR) != Errors.OFFSET_OUT_OF_RANGE.code();
         } else {
-            reader.served(topic, number, exchange.number(START), exchange.number(END), delivered, readers.now());
+            reader.served(
+                    topic,
+                    number,
+                    exchange.number(START),
+                    exchange.number(END),
+                    exchange.batches().to(),
+                    readers.now());
         }
     }
 

@@ -17,16 +17,16 @@ import dev.topoxy.filters.monitor.observe.traffic.ClientRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Measures what the connections of applications at this proxy wait for. Thread-safe; no method blocks. */
+/** Measures what the connections of applications at this proxy wait for. Only {@link #waits} is thread-safe. */
 public final class ActivityTracker implements Feature {
 
     /** The samples of about a minute make up a {@link BrokerTime}. */
@@ -53,7 +53,7 @@ public final class ActivityTracker implements Feature {
     private final LongSupplier nanoTime;
 
     /** As many as there are connections, whose share of the heap pays for them. */
-    private final Map<ConnectionMeter, Owner> open = new ConcurrentHashMap<>();
+    private final Map<ConnectionMeter, Owner> open = new LinkedHashMap<>();
 
     private final BoundedMap<ConnectionMeter, Lost> lost;
     private final BoundedMap<String, Measured> groups;
@@ -103,7 +103,7 @@ public final class ActivityTracker implements Feature {
         }
     }
 
-    /** Reads all meters. One thread calls this every five seconds. */
+    /** Reads all meters. Call it every five seconds, while no observer runs. */
     public void sample() {
         long now = nanoTime();
         long period = Math.max(1, now - sampledAt);

@@ -10,8 +10,7 @@ import java.util.Map;
 
 /**
  * Adds up the time of one connection by {@link Wait}. A broker serves the requests of a connection in order, so the oldest
- * open one decides. The event loop reports events, which allocates nothing, and another thread takes the readings. All times
- * are those of {@code nanoTime}.
+ * open one decides. All times are those of {@code nanoTime}. Not thread-safe.
  */
 @SuppressWarnings("EnumOrdinal") // Times are in an array, because an EnumMap would box one for each request.
 final class ConnectionMeter {
@@ -81,7 +80,7 @@ final class ConnectionMeter {
         countedUntil = now;
     }
 
-    /** Returns whether another request can be measured. Only the event loop may ask. */
+    /** Returns whether another request can be measured. */
     boolean hasRoom() {
         return open < MAX_OPEN;
     }
@@ -91,7 +90,7 @@ final class ConnectionMeter {
      *
      * @param allowedNanos how long the client lets the broker wait before it responds
      */
-    synchronized void requested(RequestKind kind, long allowedNanos, long now) {
+    void requested(RequestKind kind, long allowedNanos, long now) {
         countUntil(now);
         kinds[open] = kind;
         sentAt[open] = now;
@@ -100,7 +99,7 @@ final class ConnectionMeter {
     }
 
     /** Records the start of a response. How long the rest takes depends on the client, too. */
-    synchronized void responded(long now) {
+    void responded(long now) {
         if (open == 0) {
             // The request was malformed, or its client had asked for no response.
             return;
@@ -124,21 +123,21 @@ final class ConnectionMeter {
     }
 
     /** Records that the last response had an error. */
-    synchronized void failed(Wait backoff, long now) {
+    void failed(Wait backoff, long now) {
         countUntil(now);
         silence = backoff;
         silenceUntil = now + MAX_BACKOFF;
     }
 
     /** Records that the last response has told the client to pause. */
-    synchronized void throttled(long pauseNanos, long now) {
+    void throttled(long pauseNanos, long now) {
         countUntil(now);
         throttledUntil = now + pauseNanos;
         excusedUntil = throttledUntil;
     }
 
     /** Records that the client fetches records again, and is expected to go on for a time. */
-    synchronized void refetched(long lastsNanos, long now) {
+    void refetched(long lastsNanos, long now) {
         countUntil(now);
         refetchesUntil = now + lastsNanos;
     }
@@ -148,7 +147,7 @@ final class ConnectionMeter {
      *
      * @param periodNanos the time since then, of which the connection may have existed for a part only
      */
-    synchronized Reading read(long periodNanos, long now) {
+    Reading read(long periodNanos, long now) {
         countUntil(now);
         Map<Wait, Integer> percents = new EnumMap<>(Wait.class);
         for (Wait wait : WAITS) {

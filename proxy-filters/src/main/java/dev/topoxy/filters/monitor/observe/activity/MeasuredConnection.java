@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a connection its {@link ConnectionMeter} once it belongs to an application. Runs on its event loop. */
+/** Gives a connection its {@link ConnectionMeter} once it belongs to an application. */
 final class MeasuredConnection {
 
     /** Whose time a meter measures, and at which broker. */

@@ -1,15 +1,12 @@
 package dev.topoxy.filters.monitor.observe.group;
 
-import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
-import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.group.GroupKind;
-import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
 import dev.topoxy.filters.group.MemberEvent.Assignment;
@@ -62,44 +59,49 @@ public final class ConsumerGroups implements Feature {
 
     @Override
     public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of(new ConsumerHeartbeats(connection.id()), new ShareHeartbeats(connection.id()));
+        return List.of();
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(new ConsumerHeartbeats(connection), new ShareHeartbeats(connection));
     }
 
     /** Turns the heartbeats on one connection into events. */
-    private abstract class Heartbeats<Q extends ApiMessage, R extends ApiMessage> extends RosterFilter<Q, R> {
-        final ConnectionId connection;
+    private abstract class Heartbeats<Q extends ApiMessage, R extends ApiMessage> implements MessageObserver<Q, R> {
+        final ClientConnection connection;
+        private final ApiKeys api;
+        private final RosterQuery roster = new RosterQuery(groups);
 
-        Heartbeats(ApiKeys api, ConnectionId connection) {
-            super(api, groups);
+        Heartbeats(ApiKeys api, ClientConnection connection) {
+            this.api = api;
             this.connection = connection;
         }
 
         abstract MemberEvent event(Q request, R response, Client client);
 
-        @Override
-        public List<Observer> observers() {
-            return List.of(new MessageObserver<Q, R>() {
-                @Override
-                public ApiKeys apiKey() {
-                    return Heartbeats.this.apiKey();
-                }
+        abstract CompletableFuture<Void> describe(String groupId);
 
-                @Override
-                public void observe(Q request, R response, AuthorizableRequestContext client) {
-                    MemberEvent event = event(request, response, Client.of(client));
-                    if (event instanceof Accepted) {
-                        acceptedIn(event.origin().groupId());
-                    }
-                    groups.record(event);
-                }
-            });
+        @Override
+        public ApiKeys apiKey() {
+            return api;
+        }
+
+        @Override
+        public void observe(Q request, R response, AuthorizableRequestContext client) {
+            MemberEvent event = event(request, response, Client.of(client));
+            groups.record(event);
+            if (event instanceof Accepted) {
+                String groupId = event.origin().groupId();
+                roster.askIfDue(groupId, epoch -> describe(groupId));
+            }
         }
     }
 
     private final class ConsumerHeartbeats
             extends Heartbeats<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
 
-        ConsumerHeartbeats(ConnectionId connection) {
+        ConsumerHeartbeats(ClientConnection connection) {
             super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, connection);
         }
 
@@ -110,7 +112,7 @@ public final class ConsumerGroups implements Feature {
             String memberId = request.memberId().isEmpty() && response.memberId() != null
                     ? response.memberId()
                     : request.memberId();
-            Origin origin = new Origin(request.groupId(), memberId, Protocol.CONSUMER, connection, client);
+            Origin origin = new Origin(request.groupId(), memberId, Protocol.CONSUMER, connection.id(), client);
             return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
                     .orElseGet(() -> new Accepted(
                             origin,
@@ -136,9 +138,10 @@ public final class ConsumerGroups implements Feature {
         }
 
         @Override
-        protected CompletableFuture<?> describe(Call call, String groupId, int epoch) {
+        CompletableFuture<Void> describe(String groupId) {
             ApiMessage request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId));
-            return GroupQueries.<ConsumerGroupDescribeResponseData>send(call, request, DESCRIBE_VERSION)
+            return connection
+                    .<ConsumerGroupDescribeResponseData>ask(request, DESCRIBE_VERSION)
                     .thenAccept(response -> response.groups().stream()
                             .filter(group -> group.errorCode() == Errors.NONE.code())
                             .forEach(group -> groups.described(groupId, Roster.of(group))));
@@ -148,14 +151,14 @@ public final class ConsumerGroups implements Feature {
     private final class ShareHeartbeats
             extends Heartbeats<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
 
-        ShareHeartbeats(ConnectionId connection) {
+        ShareHeartbeats(ClientConnection connection) {
             super(ApiKeys.SHARE_GROUP_HEARTBEAT, connection);
         }
 
         @Override
         MemberEvent event(
                 ShareGroupHeartbeatRequestData request, ShareGroupHeartbeatResponseData response, Client client) {
-            Origin origin = new Origin(request.groupId(), request.memberId(), Protocol.SHARE, connection, client);
+            Origin origin = new Origin(request.groupId(), request.memberId(), Protocol.SHARE, connection.id(), client);
             return unlessAccepted(origin, request.memberEpoch(), response.errorCode())
                     .orElseGet(() -> new Accepted(
                             origin,
@@ -176,9 +179,10 @@ public final class ConsumerGroups implements Feature {
         }
 
         @Override
-        protected CompletableFuture<?> describe(Call call, String groupId, int epoch) {
+        CompletableFuture<Void> describe(String groupId) {
             ApiMessage request = new ShareGroupDescribeRequestData().setGroupIds(List.of(groupId));
-            return GroupQueries.<ShareGroupDescribeResponseData>send(call, request, DESCRIBE_VERSION)
+            return connection
+                    .<ShareGroupDescribeResponseData>ask(request, DESCRIBE_VERSION)
                     .thenAccept(response -> response.groups().stream()
                             .filter(group -> group.errorCode() == Errors.NONE.code())
                             .forEach(group -> groups.described(groupId, Roster.of(group))));

@@ -55,7 +55,7 @@ final class DescribeSchedule {
         askedAt = askedAt.equals(Instant.MIN) ? askedAt : askedAt.plusMillis(millis);
     }
 
-    boolean isDue(Instant now) {
+    private boolean isDue(Instant now) {
         return (hasGap || epoch != describedEpoch) && !now.isBefore(dueAt);
     }
 

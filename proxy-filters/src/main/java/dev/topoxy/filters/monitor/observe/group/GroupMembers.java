@@ -196,11 +196,6 @@ public final class GroupMembers {
                 : withUnknownWork(tracked, now);
     }
 
-    /** Returns whether the broker should be asked to describe the group. */
-    synchronized boolean isDescriptionDue(Instant now) {
-        return schedule.isDue(now);
-    }
-
     /** Returns the group's epoch if the caller must ask the broker to describe it. Only one caller at a time gets it. */
     public synchronized OptionalInt startDescribing(Instant now) {
         return schedule.start(now);

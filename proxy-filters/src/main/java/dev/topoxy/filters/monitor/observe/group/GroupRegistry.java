@@ -49,6 +49,7 @@ public final class GroupRegistry implements Feature {
     private final List<Consumer<MemberEvent>> listeners = new CopyOnWriteArrayList<>();
     private final Memberships memberships;
     private final PauseDetector pauses;
+    private final Gaps gaps;
 
     /**
      * Creates an empty registry.
@@ -59,6 +60,7 @@ public final class GroupRegistry implements Feature {
      */
     public GroupRegistry(HeapShare share, LongSupplier nanoTime, InstantSource clock) {
         this.pauses = new PauseDetector(clock);
+        this.gaps = new Gaps(share);
         this.memberships = new Memberships(share, nanoTime, clock, pauses);
         this.accepted = new AcceptedMembers(share, nanoTime);
         this.maxPartialTopologyBytes = share.capacity() / PARTIAL_TOPOLOGY_SHARE_DIVISOR;
@@ -94,7 +96,7 @@ public final class GroupRegistry implements Feature {
         memberships.joining(origin, join, now());
     }
 
-    /** Adds a listener. It gets each event on an event loop, after this registry has recorded it, and must return at once. */
+    /** Adds a listener. It gets each event after this registry has recorded it, and must return at once. */
     public void subscribe(Consumer<MemberEvent> listener) {
         listeners.add(listener);
     }
@@ -133,11 +135,8 @@ public final class GroupRegistry implements Feature {
         return pauses;
     }
 
-    /** Returns whether the broker should be asked for the members of a group. */
-    boolean isDescriptionDue(String groupId) {
-        return members(groupId)
-                .filter(members -> members.isDescriptionDue(now()))
-                .isPresent();
+    public Gaps gaps() {
+        return gaps;
     }
 
     /** Returns the group's epoch if the caller must ask the broker for its members. Only one caller at a time gets it. */

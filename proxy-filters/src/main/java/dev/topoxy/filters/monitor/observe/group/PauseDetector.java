@@ -42,7 +42,8 @@ public final class PauseDetector {
     /** Returns the end of the last pause, even if no tick has followed it yet, or the epoch if there was none. */
     public Instant resumedAt() {
         Instant before = lastAwake;
-        if (before != null && isGap(before, clock.instant())) {
+        // An observer lives slightly in the past, so a small step back is no jump here.
+        if (before != null && Duration.between(before, clock.instant()).abs().compareTo(MAX_GAP) > 0) {
             tick();
         }
         return resumedAt;

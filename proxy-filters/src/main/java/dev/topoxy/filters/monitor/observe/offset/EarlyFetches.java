@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What consumers have fetched before their groups or topics were known, by connection. After a restart of the proxy, a
  * consumer fetches before its first heartbeat, and behind a load balancer another proxy gets its heartbeats. Its session
- * never mentions a quiet partition again. Thread-safe.
+ * never mentions a quiet partition again. Only observers use it.
  */
 final class EarlyFetches {
     /** Time from the first fetch of a connection within which its member is known, also from another proxy. */
@@ -25,7 +25,7 @@ final class EarlyFetches {
         connections = new BoundedMap<>(share, Duration.ofMillis(WINDOW_MS), nanoTime);
     }
 
-    /** Returns what stands in for the group of a connection. Callers hold its monitor, and call {@link #measure} afterwards. */
+    /** Returns what stands in for the group of a connection. Callers call {@link #measure} afterwards. */
     @Nullable
     TrackedOffsets of(ConnectionId connection) {
         TrackedOffsets known = connections.use(connection);
@@ -50,9 +50,8 @@ final class EarlyFetches {
         if (known == null) {
             return false;
         }
-        synchronized (known) {
-            known.removeIf(each -> take.test(each, known.readsCommitted()));
-            return !known.isEmpty();
-        }
+
+        known.removeIf(each -> take.test(each, known.readsCommitted()));
+        return !known.isEmpty();
     }
 }

@@ -3,12 +3,12 @@ package dev.topoxy.filters.monitor.observe.offset;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
+import dev.topoxy.core.wire.Batches;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution;
 import dev.topoxy.filters.monitor.observe.traffic.ClientRole;
 import dev.topoxy.filters.monitor.observe.traffic.TopicNames;
-import io.netty.buffer.ByteBuf;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -45,11 +45,6 @@ final class FetchObserver implements FieldObserver {
     private static final Field END = response("responses.partitions.high_watermark");
     private static final Field LAST_STABLE = response("responses.partitions.last_stable_offset");
     private static final Field START = response("responses.partitions.log_start_offset");
-    private static final Field ABORTED = response("responses.partitions.aborted_transactions");
-    private static final Field ABORTED_PRODUCER = response("responses.partitions.aborted_transactions.producer_id");
-    private static final Field ABORTED_OFFSET = response("responses.partitions.aborted_transactions.first_offset");
-    private static final Field RECORDS = response("responses.partitions.records");
-
     private static final FieldSelection FIELDS = FieldSelection.of(
             ISOLATION,
             EPOCH,
@@ -72,11 +67,7 @@ final class FetchObserver implements FieldObserver {
             ERROR,
             END,
             LAST_STABLE,
-            START,
-            ABORTED,
-            ABORTED_PRODUCER,
-            ABORTED_OFFSET,
-            RECORDS);
+            START);
 
     private final OffsetTracker tracker;
     private final TopicNames names;
@@ -84,9 +75,6 @@ final class FetchObserver implements FieldObserver {
     private final ClientConnection connection;
     private final Attribution.Link link;
     private final ReaderGroups groups;
-
-    /** Created with the first Fetch, because most connections have none. */
-    private @Nullable BatchHeaders batches;
 
     private FetchSession session = new FetchSession();
     private long firstFetchAt = Uptime.NEVER;
@@ -100,12 +88,6 @@ final class FetchObserver implements FieldObserver {
     // The current topic of the request and of the response, which may pass at the same time.
     private final Topic requested = new Topic();
     private final Topic returned = new Topic();
-
-    /** The partition whose batches pass. */
-    private @Nullable TrackedPartition partition;
-
-    /** Whether that partition is new, so that the offset of its request has been missed. */
-    private boolean lacksOffset;
 
     private static final class Topic {
         private String name = "";
@@ -155,9 +137,7 @@ final class FetchObserver implements FieldObserver {
 
     @Override
     public void arrayStarted(Field array, Exchange exchange) {
-        if (array == ABORTED) {
-            startPartition(exchange);
-        } else if (array == PARTITIONS) {
+        if (array == PARTITIONS) {
             enter(returned, exchange, TOPIC, TOPIC_ID);
         } else if (array == WANTED) {
             enter(requested, exchange, WANTED_TOPIC, WANTED_TOPIC_ID);
@@ -199,14 +179,11 @@ final class FetchObserver implements FieldObserver {
     @Override
     public void elementEnded(Field array, Exchange exchange) {
         if (array == PARTITIONS) {
-            fetchedFrom(-1);
-            endPartition();
+            endPartition(exchange);
         } else if (array == WANTED) {
             request((int) exchange.number(WANTED_NUMBER), exchange.number(WANTED_OFFSET));
         } else if (array == FORGOTTEN) {
             request((int) exchange.number(FORGOTTEN), -1);
-        } else if (array == ABORTED && batches != null) {
-            batches.aborted(exchange.number(ABORTED_PRODUCER), exchange.number(ABORTED_OFFSET));
         }
     }
 
@@ -237,8 +214,7 @@ final class FetchObserver implements FieldObserver {
         now = tracker.millis();
     }
 
-    private void startPartition(Exchange exchange) {
-        partition = null;
+    private void endPartition(Exchange exchange) {
         int number = (int) exchange.number(NUMBER);
         long error = exchange.number(ERROR);
         TrackedOffsets group = returned.group;
@@ -253,8 +229,7 @@ final class FetchObserver implements FieldObserver {
                 }
                 return;
             }
-            lacksOffset = known == null || !known.fetch().hasOffset();
-            partition = known == null ? group.add(returned.name, number) : known;
+            TrackedPartition partition = known == null ? group.add(returned.name, number) : known;
             if (partition != null) {
                 group.readsCommitted(readsCommitted(exchange));
                 partition.endsAt(
@@ -262,54 +237,24 @@ final class FetchObserver implements FieldObserver {
                 if (partition.served(exchange.has(START) ? exchange.number(START) : -1, now)) {
                     group.markGrown();
                 }
+                fetched(group, partition, exchange.batches());
             }
         }
-        batches = batches == null ? new BatchHeaders(this::batch) : batches;
-        batches.reset();
     }
 
     private static boolean readsCommitted(Exchange exchange) {
         return exchange.number(ISOLATION) == IsolationLevel.READ_COMMITTED.id();
     }
 
-    @Override
-    public void content(Field field, ByteBuf chunk, int from, int to, Exchange exchange) {
-        if (partition != null && batches != null) {
-            batches.read(chunk, from, to);
+    private void fetched(TrackedOffsets group, TrackedPartition partition, Batches batches) {
+        if (!partition.fetch().hasOffset()) {
+            // The request has been missed. A response without batches is for a fetch at the end.
+            long from = batches.from() < 0 ? partition.readableEnd() : batches.from();
+            group.fetch(partition, from, connection.client().id(), session, now);
+            // That is no beginning, because the missed offset may lie anywhere in the batch.
+            partition.fetch().served();
         }
-    }
-
-    private void batch(long from, long to, BatchHeaders.Content content) {
-        fetchedFrom(from);
-        TrackedOffsets group = returned.group;
-        if (group != null && partition != null) {
-            synchronized (group) {
-                partition.fetch().batch(from, to, content);
-            }
-        }
-    }
-
-    private void endPartition() {
-        TrackedOffsets group = returned.group;
-        if (group != null && partition != null && batches != null && batches.hasSkippedRest()) {
-            synchronized (group) {
-                partition.fetch().mayHaveRecordsTo(partition.readableEnd());
-            }
-        }
-    }
-
-    /** Makes up for a missed request. A response without batches, passed as -1, is for a fetch at the end. */
-    private void fetchedFrom(long offset) {
-        TrackedOffsets group = returned.group;
-        if (lacksOffset && group != null && partition != null) {
-            synchronized (group) {
-                long from = offset < 0 ? partition.readableEnd() : offset;
-                group.fetch(partition, from, connection.client().id(), session, now);
-                // That is no beginning, because the missed offset may lie anywhere in the batch.
-                partition.fetch().served();
-            }
-        }
-        lacksOffset = false;
+        partition.fetch().received(batches, partition.readableEnd());
     }
 
     /** Gives its group a partition that was fetched before that was known. Returns false if it still is not. */
@@ -331,7 +276,6 @@ final class FetchObserver implements FieldObserver {
 
     @Override
     public void responseEnded(Exchange exchange) {
-        partition = null;
         returned.group = null;
         // The response to a throttled request is empty, whatever has changed.
         if (exchange.number(SESSION) != 0 && exchange.number(SESSION_ERROR) == 0 && exchange.number(THROTTLE) == 0) {

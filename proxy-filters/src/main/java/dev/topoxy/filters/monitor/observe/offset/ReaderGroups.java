@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups that the client of one connection may belong to. There are several if consumers on one host share a client
  * id, as those of librdkafka do by default; then the topic decides. Takes no shared lock and allocates nothing, except
- * every few seconds. Confined to the connection's event loop.
+ * every few seconds. Not thread-safe.
  */
 final class ReaderGroups {
 

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.monitor.observe.offset;
 
+import dev.topoxy.core.wire.Batches;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -86,26 +87,17 @@ final class TrackedFetch {
         return before;
     }
 
-    /**
-     * Records a fetched batch.
-     *
-     * @param to the offset after the batch
-     */
-    void batch(long from, long to, BatchHeaders.Content content) {
-        if (content.isDelivered()) {
-            recordsTo = to;
-            recordOffsets += (float) (to - from);
-            expectsMarker |= content == BatchHeaders.Content.RECORDS_OF_TRANSACTION;
-        } else {
-            abortedTo = content == BatchHeaders.Content.ABORTED ? to : abortedTo;
-            expectsMarker = false;
-            emptyOffsets += (float) (to - from);
+    /** Records the batches of a response, from a log that can be read up to the given end. */
+    void received(Batches batches, long end) {
+        if (batches.hasUnreadRest()) {
+            recordsTo = end;
+        } else if (batches.recordsTo() >= 0) {
+            recordsTo = batches.recordsTo();
         }
-    }
-
-    /** Records that there may be records up to an offset. */
-    void mayHaveRecordsTo(long end) {
-        recordsTo = end;
+        abortedTo = batches.abortedTo() < 0 ? abortedTo : batches.abortedTo();
+        recordOffsets += (float) batches.recordOffsets();
+        emptyOffsets += (float) batches.emptyOffsets();
+        expectsMarker = batches.expectsMarker() || (expectsMarker && batches.emptyOffsets() == 0);
     }
 
     /** Returns the last time at which a response would have reported a change of the partition. */

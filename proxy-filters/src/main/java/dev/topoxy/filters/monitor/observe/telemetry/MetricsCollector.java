@@ -8,10 +8,6 @@ import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -26,9 +22,6 @@ final class MetricsCollector implements AutoCloseable {
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(MetricsCollector.class), Duration.ofMinutes(1));
 
-    /** Size of the waiting pushes at which they are decoded without further delay. */
-    private static final int BATCH_BYTES = 64 * 1024;
-
     /**
      * A push that is waiting to be decoded.
      *
@@ -39,7 +32,6 @@ final class MetricsCollector implements AutoCloseable {
             PushedMetrics.Sender sender, String clientId, boolean terminating, Payload payload, long receivedNanos) {}
 
     private final MetricsTable table;
-    private final Duration linger;
     private final TelemetryListener listener;
     private final TaskQueue decoder;
     private final ModelClock clock;
@@ -47,29 +39,17 @@ final class MetricsCollector implements AutoCloseable {
     /** Bytes that further pushes may use until they are decoded. */
     private final Semaphore room;
 
-    /** Pushes that wait for the decoder. Also the lock for {@link #waitingBytes}. */
-    private final List<Push> waiting = new ArrayList<>();
-
-    private long waitingBytes;
-    private boolean isScheduled;
-
     private volatile Function<String, Set<String>> topicsOfGroup = groupId -> Set.of();
 
     /**
      * Creates a collector.
      *
-     * @param linger maximum time for which a push waits for others
      * @param maxBytes maximum size of all pushes that wait for a broker or for the decoder
      */
     MetricsCollector(
-            String clusterName,
-            MetricsTable table,
-            Duration linger,
-            int maxBytes,
-            TelemetryListener listener,
-            TaskRunner runner) {
+            String clusterName, MetricsTable table, int maxBytes, TelemetryListener listener, TaskRunner runner) {
+
         this.table = table;
-        this.linger = linger;
         this.listener = listener;
         this.room = new Semaphore(maxBytes);
         this.decoder = runner.newQueue("telemetry-" + clusterName);
@@ -88,7 +68,8 @@ final class MetricsCollector implements AutoCloseable {
             return CompletableFuture.completedFuture(false);
         }
         return allowed.exceptionally(failure -> false).thenApply(isAllowed -> {
-            if (isAllowed && tryEnqueue(push)) {
+            if (isAllowed && !decoder.isClosed()) {
+                decoder.execute(() -> decode(push));
                 return true;
             }
             room.release(sizeOf(push));
@@ -110,45 +91,6 @@ final class MetricsCollector implements AutoCloseable {
         return (int) HeapSize.of(push);
     }
 
-    /** Adds a push to the next batch. Decoding single pushes takes far more CPU time, because the caches are cold. */
-    private boolean tryEnqueue(Push push) {
-        int bytes = sizeOf(push);
-        synchronized (waiting) {
-            if (decoder.isClosed()) {
-                return false;
-            }
-            if (waitingBytes < BATCH_BYTES && waitingBytes + bytes >= BATCH_BYTES) {
-                decoder.execute(this::decodeWaiting);
-            } else if (!isScheduled) {
-                isScheduled = true;
-                decoder.schedule(linger, this::decodeAfterLinger);
-            }
-            waiting.add(push);
-            waitingBytes += bytes;
-            return true;
-        }
-    }
-
-    private void decodeAfterLinger() {
-        synchronized (waiting) {
-            isScheduled = false;
-        }
-        decodeWaiting();
-    }
-
-    private void decodeWaiting() {
-        Queue<Push> batch;
-        synchronized (waiting) {
-            batch = new ArrayDeque<>(waiting);
-            waiting.clear();
-            waitingBytes = 0;
-        }
-        for (Push push = batch.poll(); push != null; push = batch.poll()) {
-            decode(push);
-            room.release(sizeOf(push));
-        }
-    }
-
     private void decode(Push push) {
         long start = clock.nanoTime();
         try {
@@ -166,17 +108,14 @@ final class MetricsCollector implements AutoCloseable {
         } catch (RuntimeException e) {
             log.warn("decode", "Could not process the metrics of a client. Ignored them.", e);
             listener.pushDropped(DropReason.MALFORMED);
+        } finally {
+            room.release(sizeOf(push));
         }
     }
 
-    /** Accepts no more pushes. Decodes those that wait in the background, and then removes all metrics. */
+    /** Drops the pushes that wait, and removes all metrics in the background. */
     @Override
     public void close() {
-        synchronized (waiting) {
-            decoder.closeWith(() -> {
-                decodeWaiting();
-                table.clear();
-            });
-        }
+        decoder.closeWith(table::clear);
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.observe.telemetry;
 
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.MessageObserver;
+import dev.topoxy.filters.group.GroupQueries;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
@@ -11,7 +12,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Reads the metrics that a Java client pushes to a broker that collects them itself. */
+/** Reads the metrics that a Java client pushes, to this proxy or to a broker that collects them itself. */
 record PushObserver(ClientConnection connection, ReportReceiver receiver)
         implements MessageObserver<PushTelemetryRequestData, PushTelemetryResponseData> {
 
@@ -28,8 +29,10 @@ record PushObserver(ClientConnection connection, ReportReceiver receiver)
     @Override
     public void observe(
             PushTelemetryRequestData request, PushTelemetryResponseData response, AuthorizableRequestContext client) {
-        if (response.errorCode() == Errors.NONE.code()) {
-            // An observer cannot ask the broker. The accepted heartbeats of the same user have proven READ.
+        if (connection.knownBrokerApis().filter(TelemetryFilter::hasReceiver).isEmpty()) {
+            receiver.receive(request, client, group -> GroupQueries.hasReadAccess(connection, group));
+        } else if (response.errorCode() == Errors.NONE.code()) {
+            // The accepted heartbeats of the same user have proven READ.
             receiver.receive(request, client, group -> CompletableFuture.completedFuture(isUserKnown(client)));
         }
     }

@@ -4,7 +4,6 @@ import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.OversizedRequest;
-import dev.topoxy.filters.group.GroupQueries;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -14,7 +13,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Receives the metrics of clients. Responds immediately, because a client that loses its connection before the response
+ * Answers pushes for {@link PushObserver}. Responds immediately, because a client that loses its connection before the response
  * sends no metrics for five minutes. Ignores metrics that it cannot use, because most errors stop a client from sending
  * metrics until it restarts.
  */
@@ -29,12 +28,12 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
     private final Supplier<Subscription> subscription;
-    private final ReportReceiver receiver;
+    private final TelemetryListener listener;
 
-    PushTelemetryFilter(ClientConnection connection, Supplier<Subscription> subscription, ReportReceiver receiver) {
+    PushTelemetryFilter(ClientConnection connection, Supplier<Subscription> subscription, TelemetryListener listener) {
         super(connection);
         this.subscription = subscription;
-        this.receiver = receiver;
+        this.listener = listener;
     }
 
     @Override
@@ -54,7 +53,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
 
     @Override
     public CompletableFuture<PushTelemetryResponseData> handleOversized(OversizedRequest request, Call call) {
-        receiver.listener().pushDropped(DropReason.TOO_LARGE);
+        listener.pushDropped(DropReason.TOO_LARGE);
         ByteBuffer body = request.bodyStart().slice();
         boolean isComplete = body.remaining() >= SUBSCRIPTION_ID_POSITION + Integer.BYTES;
         return CompletableFuture.completedFuture(
@@ -73,8 +72,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
 
     @Override
     public CompletableFuture<PushTelemetryResponseData> handle(PushTelemetryRequestData request, Call call) {
-        receiver.receive(request, call.context(), group -> GroupQueries.hasReadAccess(call, group));
-        return CompletableFuture.completedFuture(
-                request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId()));
+        return call.respond(
+                request, request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId()));
     }
 }

@@ -17,7 +17,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
  *
  * <p>From then on, it is recognized by its instance id, which is random and which Kafka does not reveal to other
  * clients. So a thread that is blocked and a process whose threads have died can continue to report without heartbeats,
- * and no other client can report for the same member. Used on event loops.
+ * and no other client can report for the same member.
  *
  * <p>This cannot be stricter than the coordinator, which accepts any classic heartbeat while it is loading. If the
  * brokers collect metrics themselves, the heartbeats of the same user prove READ. With Amazon's IAM, the user is an

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Finds the sender of a push, and passes the push to the collector and the forwarder. Used on event loops. */
+/** Finds the sender of a push, and passes the push to the collector and the forwarder. */
 record ReportReceiver(
         String clusterName,
         ReportAuthorizer authorizer,

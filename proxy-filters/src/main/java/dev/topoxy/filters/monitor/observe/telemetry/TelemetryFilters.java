@@ -9,7 +9,6 @@ import dev.topoxy.filters.support.HttpEndpoint;
 import dev.topoxy.filters.support.HttpWorker;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +18,6 @@ import java.util.function.Function;
 
 /** Creates the filters that collect client metrics for one cluster. Owns the metrics. */
 public final class TelemetryFilters implements AutoCloseable {
-
-    /** Maximum time for which a push waits to be decoded together with others. */
-    private static final Duration LINGER = Duration.ofMillis(500);
 
     /** Maximum size of the pushes that wait to be decoded. It is lower with a small heap. */
     private static final int MAX_WAITING_BYTES = 4 * 1024 * 1024;
@@ -62,7 +58,7 @@ public final class TelemetryFilters implements AutoCloseable {
         this.subscription = new Subscription(settings);
         this.table = new MetricsTable(settings.interval(), metricsShare, clock);
         int maxWaitingBytes = (int) Math.min(MAX_WAITING_BYTES, metricsShare.capacity() / 4);
-        this.collector = new MetricsCollector(clusterName, table, LINGER, maxWaitingBytes, listener, runner);
+        this.collector = new MetricsCollector(clusterName, table, maxWaitingBytes, listener, runner);
         forwardTo(settings.otlp());
     }
 
@@ -90,7 +86,7 @@ public final class TelemetryFilters implements AutoCloseable {
     /**
      * Returns the feature that collects the metrics, and observes heartbeats to learn who may report them.
      *
-     * @param mayHaveMember gets a group id and a member id on an event loop; returns false if all members of the group
+     * @param mayHaveMember gets a group id and a member id; returns false if all members of the group
      *     are known, and this one is not among them
      */
     public Feature feature(BiPredicate<String, String> mayHaveMember) {
@@ -101,7 +97,7 @@ public final class TelemetryFilters implements AutoCloseable {
             public List<Filter<?, ?>> filters(ClientConnection connection) {
                 return List.of(
                         new SubscriptionFilter(connection, () -> subscription),
-                        new PushTelemetryFilter(connection, () -> subscription, receiver));
+                        new PushTelemetryFilter(connection, () -> subscription, listener));
             }
 
             @Override

@@ -6,7 +6,7 @@
  * <ol>
  *   <li>{@code VerifiedClients} learns from the heartbeats of all group protocols which clients the coordinator has
  *       accepted as members. It gets the clients of other proxies through {@code Fleet}.
- *   <li>{@code PushTelemetryFilter} responds at once, and reads only which group and member the report names.
+ *   <li>{@code PushTelemetryFilter} responds at once. {@code PushObserver} reads which group and member the report names.
  *   <li>If {@code ReportAuthorizer} accepts the sender, {@code MetricsCollector} decodes the report on a separate
  *       thread.
  * </ol>

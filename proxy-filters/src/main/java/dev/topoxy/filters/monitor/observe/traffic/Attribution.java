@@ -125,7 +125,7 @@ public final class Attribution {
 
     /**
      * The application of one connection, which may become known at any time. Its methods take no lock and allocate
-     * nothing, unless members have changed. Call them on the connection's event loop.
+     * nothing, unless members have changed. Only observers may call them.
      */
     public final class Link {
         private static final ClientName NO_NAME = ClientName.of("");

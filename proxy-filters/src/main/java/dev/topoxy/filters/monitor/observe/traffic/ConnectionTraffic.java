@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where the observers of one connection report to. It remembers the objects that they need for every Fetch and Produce.
- * It refers to them weakly, because an idle connection must not keep what the heap share has evicted. Runs on the
- * connection's event loop.
+ * It refers to them weakly, because an idle connection must not keep what the heap share has evicted. Not thread-safe.
  */
 final class ConnectionTraffic {
     /** What a producer gets after the coordinator has aborted its transaction, and when another one has fenced it. */

@@ -160,6 +160,10 @@ public final class ResultFields {
                 .toList();
     }
 
+    public static List<ApiKeys> apis() {
+        return ALL.stream().map(fields -> fields.api).toList();
+    }
+
     FieldSelection selection() {
         return selection;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * failures, and shows that the client uses the topic. A partition without news costs one comparison.
  */
 final class ResultObserver implements FieldObserver {
-    /** A response may have any number of errors, and the event loop serves other connections too. */
+    /** A response may have any number of errors, and this thread observes other connections too. */
     private static final byte MAX_ERRORS_PER_RESPONSE = 100;
 
     private final ResultFields fields;

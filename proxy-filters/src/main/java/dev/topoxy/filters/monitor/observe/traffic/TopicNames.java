@@ -83,7 +83,7 @@ public final class TopicNames {
      * Asks the broker for the name of a topic that a client uses, on the client's connection. That is needed if the
      * client has got its metadata from another proxy. Only call it for an id that the broker knows.
      *
-     * @return completes on any event loop and never fails; empty if the broker did not tell
+     * @return never fails; empty if the broker did not tell
      */
     public CompletableFuture<Optional<String>> lookUp(Uuid id, ClientConnection connection) {
         CompletableFuture<Optional<String>> lookup = lookups.get(id);

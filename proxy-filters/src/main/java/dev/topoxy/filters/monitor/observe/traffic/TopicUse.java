@@ -92,7 +92,7 @@ public record TopicUse(List<Use> uses, List<Size> sizes, Optional<Instant> admin
     }
 
     /** Returns the topics that the members of the group subscribe to or read. */
-    SortedSet<String> inputs() {
+    public SortedSet<String> inputs() {
         SortedSet<String> inputs = topics(Kind.SUBSCRIBED);
         inputs.addAll(topics(Kind.READ));
         return inputs;

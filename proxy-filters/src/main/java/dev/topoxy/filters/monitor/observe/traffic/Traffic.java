@@ -230,11 +230,6 @@ public final class Traffic implements Feature {
         return Optional.ofNullable(store.find(groupId)).map(group -> group.topicUse(names, clock.millis()));
     }
 
-    /** Returns the topics that the members of an application subscribe to or read through this proxy. */
-    public Set<String> inputs(String groupId) {
-        return topicUse(groupId).orElse(TopicUse.NONE).inputs();
-    }
-
     /** Returns what brokers have told an application through this proxy. */
     public Optional<GroupErrors> errors(String groupId) {
         return Optional.ofNullable(store.find(groupId)).map(GroupTraffic::errors);

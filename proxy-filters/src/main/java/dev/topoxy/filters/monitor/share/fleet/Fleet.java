@@ -12,6 +12,7 @@ import dev.topoxy.filters.monitor.share.fleet.Summaries.Summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -162,12 +163,20 @@ public final class Fleet {
     public ObservedPeriod observed(String groupId) {
         Instant from = pauses.all(groupId).stream()
                 .map(Pause::resumedAt)
-                .reduce(groups.pauses().resumedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-        return new ObservedPeriod(from, observedUntil(groupId), whyUnobserved(groupId));
+                .reduce(resumedAt(groupId), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        return new ObservedPeriod(
+                from,
+                observedUntil(groupId),
+                groups.gaps().whyIncomplete(groupId, groups.now()).or(() -> whyUnobserved(groupId)));
+    }
+
+    private Instant resumedAt(String groupId) {
+        return Collections.max(
+                List.of(groups.pauses().resumedAt(), groups.gaps().lastEnd(groupId)));
     }
 
     private Optional<Pause> pauseHere(String groupId) {
-        return Optional.of(groups.pauses().resumedAt())
+        return Optional.of(resumedAt(groupId))
                 .filter(time -> time.isAfter(Instant.EPOCH) && groups.hasAcceptedMembers(groupId))
                 .map(Pause::new);
     }

@@ -79,11 +79,11 @@ class GroupRegistryTest {
         groups.record(MemberEvent.Accepted.alive(origin("c2", "g", "silent"), 1));
 
         error.set(Duration.ofHours(hours).toSeconds());
-        assertThat(groups.isDescriptionDue("g")).isFalse();
+        assertThat(groups.startCounting("g")).isEmpty();
         now.addAndGet(Duration.ofSeconds(40).toNanos());
         groups.record(alive);
         assertThat(groups.membership("g").orElseThrow().rebalances()).isEmpty();
-        assertThat(groups.isDescriptionDue("g")).isTrue();
+        assertThat(groups.startCounting("g")).isPresent();
 
         now.addAndGet(Duration.ofSeconds(40).toNanos());
         assertThat(groups.membership("g").orElseThrow().members())

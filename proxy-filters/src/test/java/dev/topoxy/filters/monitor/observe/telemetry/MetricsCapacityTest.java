@@ -53,7 +53,7 @@ class MetricsCapacityTest {
         private Proxy(long shareBytes) {
             share = HeapShare.ofBytes(shareBytes);
             table = new MetricsTable(INTERVAL, share, Clocks.steady(now::get));
-            collector = new MetricsCollector("main", table, Duration.ZERO, Integer.MAX_VALUE, this, TaskRunner.SYSTEM);
+            collector = new MetricsCollector("main", table, Integer.MAX_VALUE, this, TaskRunner.SYSTEM);
         }
 
         @Override

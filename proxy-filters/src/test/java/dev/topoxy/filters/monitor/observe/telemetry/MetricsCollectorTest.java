@@ -28,7 +28,7 @@ class MetricsCollectorTest {
     private final AtomicLong now = new AtomicLong();
     private final MetricsTable table = new MetricsTable(Duration.ofSeconds(10), share, Clocks.steady(now::get));
     private final MetricsCollector collector =
-            new MetricsCollector("main", table, Duration.ZERO, 100_000, new Results(), TaskRunner.SYSTEM);
+            new MetricsCollector("main", table, 100_000, new Results(), TaskRunner.SYSTEM);
 
     private final class Results implements TelemetryListener {
         @Override
@@ -100,22 +100,6 @@ class MetricsCollectorTest {
                         .sum("stream.failed.stream.threads", 1, Map.of(), age)
                         .payload());
         return table.current(groupId).orElseThrow().processes().get(0).failedThreads();
-    }
-
-    @Test
-    void a_burst_of_pushes_is_decoded_before_it_fills_the_queue() throws InterruptedException {
-        Payload payload = Otlp.ofMember("shop", "m")
-                .gauge("stream.thread.thread.state", 4, Map.of("thread_id", "t".repeat(40_000)))
-                .payload();
-        var push = new MetricsCollector.Push(new PushedMetrics.Sender("shop", "m"), "client", false, payload, 0);
-        Duration linger = Duration.ofMinutes(1);
-        try (var lingering = new MetricsCollector("main", table, linger, 100_000, new Results(), TaskRunner.SYSTEM)) {
-            assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
-            assertThat(lingering.submit(push, ALLOWED)).isCompletedWithValue(true);
-
-            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
-            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(STORED);
-        }
     }
 
     /** Another cluster can use the memory then. */

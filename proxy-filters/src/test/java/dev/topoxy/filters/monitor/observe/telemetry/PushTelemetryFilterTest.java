@@ -13,6 +13,7 @@ import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StubBroker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,7 @@ class PushTelemetryFilterTest {
     private final HeapShare share = HeapShare.unlimited();
     private final MetricsTable table = new MetricsTable(INTERVAL, share, Clocks.steady(System::nanoTime));
     private final MetricsCollector collector =
-            new MetricsCollector("main", table, Duration.ZERO, 1_000_000, listener, TaskRunner.SYSTEM);
+            new MetricsCollector("main", table, 1_000_000, listener, TaskRunner.SYSTEM);
     private final Subscription subscription = new Subscription(TelemetrySettings.DEFAULT);
     private final AtomicLong now = new AtomicLong();
     private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);
@@ -67,15 +68,15 @@ class PushTelemetryFilterTest {
         public List<Filter<?, ?>> filters(ClientConnection client) {
             return List.of(
                     new SubscriptionFilter(client, () -> subscription),
-                    new PushTelemetryFilter(
-                            client,
-                            () -> subscription,
-                            new ReportReceiver("main", authorizer, collector, Optional::empty, listener)));
+                    new PushTelemetryFilter(client, () -> subscription, listener));
         }
 
         @Override
         public List<Observer> observers(ClientConnection client) {
-            return clients.observers(client);
+            List<Observer> observers = new ArrayList<>(clients.observers(client));
+            observers.add(new PushObserver(
+                    client, new ReportReceiver("main", authorizer, collector, Optional::empty, listener)));
+            return observers;
         }
     });
 

@@ -3,6 +3,7 @@ package dev.topoxy.filters.monitor.observe.group.classic;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import java.util.List;
@@ -21,6 +22,11 @@ public final class ClassicGroups implements Feature {
 
     @Override
     public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of(new MemberConnection(connection, groups, drafts));
+        return List.of();
+    }
+
+    @Override
+    public List<Observer> observers(ClientConnection connection) {
+        return new MemberConnection(connection, groups, drafts).observers();
     }
 }

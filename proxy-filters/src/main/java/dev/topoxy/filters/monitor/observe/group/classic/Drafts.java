@@ -24,7 +24,7 @@ final class Drafts {
     /** Twice the default of {@code max.poll.interval.ms}, for which a join can wait. */
     private static final Duration EXPIRY = Duration.ofMinutes(10);
 
-    /** The draft of one connection. It is only used on that connection's event loop. */
+    /** The draft of one connection. Only its observers use it. */
     static final class Draft {
         final Capture capture = new Capture();
 

@@ -1,6 +1,5 @@
 package dev.topoxy.filters.monitor.observe.group.classic;
 
-import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.Observer;
@@ -16,22 +15,22 @@ import dev.topoxy.filters.group.Trigger;
 import dev.topoxy.filters.group.classic.ClassicDescription;
 import dev.topoxy.filters.group.classic.MemberAssignment;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
-import dev.topoxy.filters.monitor.observe.group.RosterFilter;
+import dev.topoxy.filters.monitor.observe.group.RosterQuery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** The member on one client connection, as the observers of the four APIs know it. Runs on the connection's event loop. */
-final class MemberConnection extends RosterFilter<HeartbeatRequestData, HeartbeatResponseData> {
+/** The member on one client connection, as the observers of the four APIs know it. */
+final class MemberConnection {
 
     /** Field observers only get the beginning of a longer text. */
     private static final int MAX_ID_BYTES = 500;
@@ -45,6 +44,7 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
     private final ClientConnection connection;
     private final GroupRegistry groups;
     private final Drafts drafts;
+    private final RosterQuery roster;
 
     /** The member that the coordinator has last accepted. */
     private @Nullable Origin member;
@@ -53,14 +53,13 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
     private Optional<Instant> nextProbe = Optional.empty();
 
     MemberConnection(ClientConnection connection, GroupRegistry groups, Drafts drafts) {
-        super(ApiKeys.HEARTBEAT, groups);
+        this.roster = new RosterQuery(groups);
         this.connection = connection;
         this.groups = groups;
         this.drafts = drafts;
     }
 
-    @Override
-    public List<Observer> observers() {
+    List<Observer> observers() {
         return List.of(
                 new JoinObserver(this, groups, drafts),
                 new SyncObserver(this, groups, drafts),
@@ -90,7 +89,6 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
 
     void accepted(Accepted event) {
         member = event.origin();
-        acceptedIn(event.origin().groupId());
         groups.record(event);
     }
 
@@ -104,7 +102,12 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
     void heartbeat(Origin origin, int generation, Errors error) {
         // Coordinators check the member before they report a rebalance.
         if (error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS) {
+            boolean isFirst = member == null;
             accepted(Accepted.alive(origin, generation));
+            // By the second heartbeat, the other members are known too, and one description completes them all.
+            if (!isFirst && error == Errors.NONE) {
+                roster.askIfDue(origin.groupId(), epoch -> describe(origin.groupId(), epoch));
+            }
         } else {
             rejected(origin, error);
         }
@@ -115,7 +118,7 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
         needsHandover = assignment.filter(MemberAssignment::needsHandover).isPresent();
         nextProbe = assignment.flatMap(MemberAssignment::nextProbe);
         // The sidecars of a large group must not all ask for megabytes at the same time.
-        postpone(Duration.ofSeconds(
+        roster.postpone(Duration.ofSeconds(
                 ThreadLocalRandom.current().nextLong(1 + Math.max(0, bytes) / BYTES_PER_SECOND_OF_DELAY)));
     }
 
@@ -129,20 +132,12 @@ final class MemberConnection extends RosterFilter<HeartbeatRequestData, Heartbea
         return stated == Trigger.UNKNOWN && isProbeDue ? Trigger.PROBING : stated;
     }
 
-    @Override
-    protected void exchanged(HeartbeatRequestData request, HeartbeatResponseData response) {
-        if (request.groupId().length() <= MAX_ID_BYTES && request.memberId().length() <= MAX_ID_BYTES) {
-            heartbeat(
-                    origin(request.groupId(), request.memberId()),
-                    request.generationId(),
-                    Errors.forCode(response.errorCode()));
-        }
-    }
-
-    @Override
-    protected CompletableFuture<?> describe(Call call, String groupId, int generation) {
-        return GroupQueries.describeGroup(call, groupId, false)
-                .thenAccept(group -> described(groupId, generation, group));
+    private CompletableFuture<Void> describe(String groupId, int generation) {
+        ApiMessage request = new DescribeGroupsRequestData().setGroups(List.of(groupId));
+        return connection
+                .<DescribeGroupsResponseData>ask(request, GroupQueries.DESCRIBE_GROUPS_VERSION)
+                .thenAccept(response ->
+                        described(groupId, generation, response.groups().get(0)));
     }
 
     private void described(String groupId, int generation, DescribedGroup group) {

@@ -32,7 +32,7 @@ final class SyncObserver implements FieldObserver {
     private static final FieldSelection SELECTION =
             FieldSelection.of(GROUP, GENERATION, MEMBER, OTHERS, OTHER_ASSIGNMENT, ERROR, ASSIGNMENT);
 
-    /** A leader can list any number of members, and each one costs the event loop microseconds. */
+    /** A leader can list any number of members, and each one costs microseconds. */
     private static final int MAX_ASSIGNMENTS = 10_000;
 
     private final MemberConnection connection;

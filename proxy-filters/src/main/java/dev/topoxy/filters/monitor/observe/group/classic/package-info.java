@@ -6,8 +6,8 @@
  * <ol>
  *   <li>{@code JoinObserver} and {@code SyncObserver} read one member's subscription or assignment at a time, and
  *       produce {@code MemberEvent}s. A {@code Survey} sums up the leader's frames as a {@code ClassicLayout}.
- *   <li>After a restart of the proxy, or if the leader uses another one, {@code RosterFilter} takes one heartbeat to
- *       send DescribeGroups on its connection. All other heartbeats are relayed.
+ *   <li>After a restart of the proxy, or if the leader uses another one, {@code RosterQuery} sends DescribeGroups
+ *       on a member's connection.
  * </ol>
  */
 @NullMarked

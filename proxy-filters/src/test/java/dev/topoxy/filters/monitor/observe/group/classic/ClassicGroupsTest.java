@@ -358,7 +358,6 @@ class ClassicGroupsTest {
         assertThat(shop().rebalances()).isEmpty();
         assertThat(groups.layout("shop").orElseThrow().complete()).isTrue();
         assertThat(broker.received(ApiKeys.DESCRIBE_GROUPS)).hasSize(1);
-        assertThat(broker.received(ApiKeys.HEARTBEAT)).as("filtered heartbeats").hasSize(1);
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.topoxy.filters.monitor.observe.group.classic;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.group.classic.MemberSubscription;
 import dev.topoxy.filters.testkit.ScriptedConnection;
@@ -27,7 +25,6 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -156,16 +153,11 @@ final class SimulatedMember {
         connection.relay(request, 5).accept(new SyncGroupResponseData().setAssignment(assignment));
     }
 
-    /** Sends a heartbeat, through the filter if that is interested. */
     void heartbeat() {
         HeartbeatRequestData request =
                 new HeartbeatRequestData().setGroupId(group).setMemberId(id).setGenerationId(generation);
-        if (connection.filter(ApiKeys.HEARTBEAT).isInterested()) {
-            assertThat(connection.<HeartbeatResponseData>send(request, 4))
-                    .isCompletedWithValue(new HeartbeatResponseData());
-        } else {
-            connection.relay(request, 4).accept(new HeartbeatResponseData());
-        }
+
+        connection.relay(request, 4).accept(new HeartbeatResponseData());
     }
 
     void leave(String reason) {

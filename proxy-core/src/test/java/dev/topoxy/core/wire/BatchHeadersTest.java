@@ -1,4 +1,4 @@
-package dev.topoxy.filters.monitor.observe.offset;
+package dev.topoxy.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,9 +20,7 @@ class BatchHeadersTest {
 
     private record Batch(long from, long to, boolean delivered) {}
 
-    private final List<Batch> found = new ArrayList<>();
-    private final BatchHeaders headers =
-            new BatchHeaders((from, to, content) -> found.add(new Batch(from, to, content.isDelivered())));
+    private final BatchHeaders headers = new BatchHeaders();
 
     private void read(ByteBuf bytes, Random random) {
         for (int at = 0; at < bytes.writerIndex(); ) {
@@ -40,7 +38,7 @@ class BatchHeadersTest {
             List<Batch> expected = new ArrayList<>();
             Boolean[] commits = new Boolean[3];
             headers.reset();
-            found.clear();
+
             long offset = random.nextInt(1_000);
             for (int i = 0; i < 30; i++) {
                 int producer = random.nextInt(commits.length);
@@ -59,7 +57,18 @@ class BatchHeadersTest {
                 offset += count;
             }
             read(bytes, random);
-            assertThat(found).as("seed %d", seed).isEqualTo(expected);
+            Batches found = headers.batches();
+            List<Batch> delivered = expected.stream().filter(Batch::delivered).toList();
+            long records =
+                    delivered.stream().mapToLong(batch -> batch.to - batch.from).sum();
+            assertThat(found)
+                    .as("seed %d", seed)
+                    .returns(expected.get(0).from, Batches::from)
+                    .returns(offset, Batches::to)
+                    .returns(delivered.stream().mapToLong(Batch::to).max().orElse(-1), Batches::recordsTo)
+                    .returns(records, Batches::recordOffsets)
+                    .returns(offset - found.from() - records, Batches::emptyOffsets)
+                    .returns(expected.get(expected.size() - 1).delivered, Batches::expectsMarker);
         }
     }
 
@@ -76,6 +85,7 @@ class BatchHeadersTest {
 
     @Test
     void random_bytes_never_fail_or_yield_an_empty_batch() {
+        List<Batches> found = new ArrayList<>();
         for (int seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             byte[] bytes = new byte[17 + random.nextInt(500)];
@@ -83,7 +93,11 @@ class BatchHeadersTest {
             bytes[16] = 2;
             headers.reset();
             read(Unpooled.wrappedBuffer(bytes), random);
+            found.add(headers.take());
         }
-        assertThat(found).isNotEmpty().allMatch(batch -> batch.from >= 0 && batch.to > batch.from);
+        assertThat(found)
+                .filteredOn(each -> each.from() != -1)
+                .isNotEmpty()
+                .allMatch(each -> each.from() >= 0 && each.to() > each.from());
     }
 }

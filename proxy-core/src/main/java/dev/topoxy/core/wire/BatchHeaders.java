@@ -1,8 +1,9 @@
-package dev.topoxy.filters.monitor.observe.offset;
+package dev.topoxy.core.wire;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Finds out which batches of a fetched partition the consumer passes to its application. Like the consumer, it needs only
@@ -10,30 +11,15 @@ import java.util.Arrays;
  */
 public final class BatchHeaders {
 
-    /** What a batch holds for the application. */
-    public enum Content {
-        RECORDS,
-        /** Records that a marker follows sooner or later. */
-        RECORDS_OF_TRANSACTION,
-        /** Records that the consumer skips. */
-        ABORTED,
-        MARKER;
+    /** Comes before the records of each partition. */
+    public static final Field ABORTED = inPartition("aborted_transactions");
 
-        public boolean isDelivered() {
-            return this == RECORDS || this == RECORDS_OF_TRANSACTION;
-        }
-    }
+    public static final Field RECORDS = inPartition("records");
+    private static final Field ABORTED_PRODUCER = inPartition("aborted_transactions.producer_id");
+    private static final Field ABORTED_OFFSET = inPartition("aborted_transactions.first_offset");
 
-    /** Gets the batches in order. */
-    @FunctionalInterface
-    public interface Listener {
-        /**
-         * Gets one batch.
-         *
-         * @param to the offset after it
-         */
-        void batch(long from, long to, Content content);
-    }
+    /** The fields of a Fetch response that this class needs. */
+    public static final FieldSelection FIELDS = FieldSelection.of(ABORTED, ABORTED_PRODUCER, ABORTED_OFFSET, RECORDS);
 
     // The positions of fields in the header of a record batch.
     private static final int BASE_OFFSET = 0;
@@ -48,16 +34,11 @@ public final class BatchHeaders {
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
-    /** After so many plain batches in a row, the rest is taken for records, so that most topics cost next to nothing. */
-    private static final int MAX_PLAIN_BATCHES = 8;
-
     /** Further aborted transactions in one response count as records. */
     private static final int MAX_ABORTED = 64;
 
     private static final long[] NONE = {};
 
-    private final Listener listener;
-    private final int maxPlainBatches;
     private final byte[] bytes = new byte[HEADER_BYTES];
     private final ByteBuffer header = ByteBuffer.wrap(bytes);
 
@@ -67,20 +48,10 @@ public final class BatchHeaders {
     private int abortedEnd;
     private int filled;
     private long skip;
-    private int plainBatches;
+    private Batches batches = new Batches();
 
-    BatchHeaders(Listener listener) {
-        this(listener, MAX_PLAIN_BATCHES);
-    }
-
-    private BatchHeaders(Listener listener, int maxPlainBatches) {
-        this.listener = listener;
-        this.maxPlainBatches = maxPlainBatches;
-    }
-
-    /** Returns a reader that skips no batch. */
-    public static BatchHeaders ofAll(Listener listener) {
-        return new BatchHeaders(listener, Integer.MAX_VALUE);
+    private static Field inPartition(String path) {
+        return Field.inResponse(ApiKeys.FETCH, "responses.partitions." + path);
     }
 
     /** Starts with the next partition. */
@@ -88,12 +59,29 @@ public final class BatchHeaders {
         abortedEnd = 0;
         filled = 0;
         skip = 0;
-        plainBatches = 0;
+        batches.clear();
     }
 
-    /** Returns whether the rest of the partition's batches was skipped, and counts as records. */
-    boolean hasSkippedRest() {
-        return skip > Integer.MAX_VALUE;
+    /** Returns what has been read since the last reset. The object changes with the next call of another method. */
+    public Batches batches() {
+        return batches;
+    }
+
+    /** Returns the {@link #batches} for the caller to keep. */
+    public Batches take() {
+        Batches taken = batches;
+        batches = new Batches();
+        return taken;
+    }
+
+    /** Continues with the result of another reader, in place of reading. */
+    public void adopt(Batches taken) {
+        batches = taken;
+    }
+
+    /** Adds the element of {@link #ABORTED} that a reader has just passed. */
+    public void aborted(FieldReader response) {
+        aborted(response.number(ABORTED_PRODUCER), response.number(ABORTED_OFFSET));
     }
 
     /** Adds a transaction that the broker has listed as aborted. It only lists them for {@code read_committed}. */
@@ -125,12 +113,13 @@ public final class BatchHeaders {
         skip -= to - at;
     }
 
-    /** Reports the batch, and returns the number of bytes until the next header of interest. */
+    /** Adds the batch, and returns the number of bytes until the next header. */
     private long finishHeader() {
         long rest = (long) header.getInt(LENGTH) + AFTER_LENGTH - HEADER_BYTES;
         long first = header.getLong(BASE_OFFSET);
         int delta = header.getInt(LAST_OFFSET_DELTA);
         if (header.get(MAGIC) != 2 || rest < 0 || first < 0 || delta < 0) {
+            batches.addUnreadRest();
             return Long.MAX_VALUE;
         }
         int attributes = header.getShort(ATTRIBUTES);
@@ -141,11 +130,14 @@ public final class BatchHeaders {
             // The producer's next marker ends its aborted transaction.
             aborted[transaction + 1] = Long.MAX_VALUE;
         }
-        Content records = isTransactional ? Content.RECORDS_OF_TRANSACTION : Content.RECORDS;
-        listener.batch(
-                first, first + delta + 1, control ? Content.MARKER : transaction >= 0 ? Content.ABORTED : records);
-        plainBatches = isTransactional ? 0 : plainBatches + 1;
-        return plainBatches >= maxPlainBatches && abortedEnd == 0 ? Long.MAX_VALUE : rest;
+        if (control) {
+            batches.addEmpty(first, first + delta + 1);
+        } else if (transaction >= 0) {
+            batches.addAborted(first, first + delta + 1);
+        } else {
+            batches.addRecords(first, first + delta + 1, isTransactional);
+        }
+        return rest;
     }
 
     private int findAborted(long producerId, long lastOffset) {

@@ -1,0 +1,240 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.address.Broker;
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.core.log.ConnectionId;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A period in which a {@link Recorder} has missed nothing, and the connection as its observers see it: as it was when the
+ * current entry of the backlog was appended. The futures that they get complete in the backlog, too.
+ */
+final class Playback implements ClientConnection {
+    /** A new connection brings news, such as unknown topic ids. So its first entries do not wait for a batch. */
+    private static final int URGENT_ENTRIES = 32;
+
+    /** The heap for this object and its peers. */
+    private static final int BYTES = 1024;
+
+    /** What is known about both ends of the connection. */
+    record Peers(
+            Client client,
+            SecurityProtocol protocol,
+            boolean isJavaClient,
+            Optional<Broker> broker,
+            Optional<BrokerApis> apis) {
+        @SuppressWarnings("ReferenceEquality")
+        boolean areThoseOf(ClientConnection connection) {
+            return client == connection.client()
+                    && (broker.isPresent() || connection.broker().isEmpty());
+        }
+    }
+
+    private final ConnectionId id;
+    private final String clusterName;
+    private final Recorder.Audience audience;
+    private final Backlog.Source source;
+
+    /** Null after the end, so that the backlog keeps no closed connection. */
+    private volatile @Nullable ClientConnection live;
+
+    private volatile boolean isOver;
+
+    /** Only used on the event loop. */
+    private long entries;
+
+    // Only used while the backlog is applied.
+    private Peers peers;
+    private @Nullable Observers observers;
+    private final List<Tap> openTaps = new ArrayList<>(0);
+
+    Playback(ClientConnection live, Peers peers, Recorder.Audience audience) {
+        this.live = live;
+        this.peers = peers;
+        this.audience = audience;
+        id = live.id();
+        clusterName = live.clusterName();
+        source = audience.backlog().newSource();
+    }
+
+    void begin(HeapShare forCopies) {
+        append(BYTES, () -> createObservers(forCopies));
+    }
+
+    void change(Peers next) {
+        append(BYTES, () -> peers = next);
+    }
+
+    /** Returns whether {@link #append} has an effect. */
+    boolean isRecording() {
+        return live != null;
+    }
+
+    /** Appends an action that holds so much heap, or ends the playback if it does not fit. */
+    void append(long bytes, Runnable action) {
+        if (isRecording() && source.offer(bytes, entries < URGENT_ENTRIES, action)) {
+            entries++;
+        } else {
+            end(true);
+        }
+    }
+
+    void end(boolean isGap) {
+        if (isRecording()) {
+            live = null;
+            if (entries == 0) {
+                isOver = true;
+                audience.backlog().reportExhaustion(() -> audience.gaps().accept(Optional.empty()));
+            } else {
+                source.conclude(() -> closeObservers(isGap));
+            }
+        }
+    }
+
+    /** Returns whether it has ended, and nothing of it is left in the backlog. */
+    boolean isOver() {
+        return isOver;
+    }
+
+    private void createObservers(HeapShare forCopies) {
+        List<Observer> all = audience.observers().apply(this);
+        observers = new Observers(all, forCopies, this::contextOf);
+        for (Observer each : all) {
+            if (!(each instanceof LoginObserver) && !audience.apis().contains(each.apiKey())) {
+                throw new IllegalStateException(each.apiKey() + " has an observer, but is not recorded");
+            }
+        }
+    }
+
+    private AuthorizableRequestContext contextOf(RequestHeaderData header) {
+        return new RequestContext(
+                clusterName,
+                peers.protocol,
+                peers.client.principal(),
+                peers.client.address(),
+                header.requestApiKey(),
+                header.requestApiVersion(),
+                Objects.requireNonNullElse(header.clientId(), ""),
+                header.correlationId());
+    }
+
+    private void closeObservers(boolean isGap) {
+        isOver = true;
+        openTaps.forEach(Tap::release);
+        observers().connectionClosed();
+        observers = null;
+        if (isGap) {
+            audience.gaps().accept(Optional.of(this));
+        }
+    }
+
+    Observers observers() {
+        return Objects.requireNonNull(observers);
+    }
+
+    /** Like {@link Observers#tap}. The end of the playback releases the tap, unless {@link #release} has. */
+    @Nullable
+    Tap tap(ApiKeys api, short version) {
+        Tap tap = observers().tap(api.id, version);
+        if (tap != null) {
+            openTaps.add(tap);
+        }
+        return tap;
+    }
+
+    void release(Tap tap) {
+        openTaps.remove(tap);
+        tap.release();
+    }
+
+    @Override
+    public ConnectionId id() {
+        return id;
+    }
+
+    @Override
+    public Client client() {
+        return peers.client;
+    }
+
+    @Override
+    public Optional<Broker> broker() {
+        return peers.broker;
+    }
+
+    @Override
+    public String clusterName() {
+        return clusterName;
+    }
+
+    @Override
+    public boolean isJavaClient() {
+        return peers.isJavaClient;
+    }
+
+    @Override
+    public Optional<BrokerApis> knownBrokerApis() {
+        return peers.apis;
+    }
+
+    @Override
+    public EventExecutor eventLoop() {
+        throw new UnsupportedOperationException("A playback runs on no event loop");
+    }
+
+    @Override
+    public CompletableFuture<BrokerApis> brokerApis() {
+        return query(ClientConnection::brokerApis);
+    }
+
+    @Override
+    public CompletableFuture<String> clusterId() {
+        return query(ClientConnection::clusterId);
+    }
+
+    @Override
+    public CompletableFuture<MetadataResponseData> describeTopic(Uuid topicId) {
+        return query(connection -> connection.describeTopic(topicId));
+    }
+
+    @Override
+    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int newestVersion) {
+        return query(connection -> connection.ask(request, newestVersion));
+    }
+
+    private <R> CompletableFuture<R> query(Function<ClientConnection, CompletableFuture<R>> question) {
+        ClientConnection connection = live;
+        if (connection == null) {
+            return CompletableFuture.failedFuture(DisconnectException.INSTANCE);
+        }
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        var unused = CompletableFuture.completedFuture(connection)
+                .thenComposeAsync(question, connection.eventLoop())
+                .thenAccept(result -> {
+                    if (!source.offer(HeapSize.of(result), true, () -> answer.complete(result))) {
+                        throw new IllegalStateException("The response does not fit into the backlog.");
+                    }
+                })
+                .exceptionally(failure -> {
+                    source.conclude(() -> answer.completeExceptionally(failure));
+                    return null;
+                });
+        return answer;
+    }
+}

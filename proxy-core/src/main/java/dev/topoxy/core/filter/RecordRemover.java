@@ -1,0 +1,93 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.wire.BatchHeaders;
+import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldReader;
+import dev.topoxy.core.wire.FieldSelection;
+import io.netty.buffer.ByteBuf;
+import java.util.Objects;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the parts of frames that may be copied, because they have no keys and values. Serves one connection. */
+final class RecordRemover implements FieldReader.Listener {
+    private static final long PRODUCE_FIELDS =
+            FieldSelection.of(Field.inRequest(ApiKeys.PRODUCE, "acks")).bits(true);
+    private static final long FETCH_FIELDS = BatchHeaders.FIELDS.bits(false);
+    private static final long SHARE_FETCH_FIELDS = FieldSelection.of(
+                    Field.inResponse(ApiKeys.SHARE_FETCH, "responses.partitions.records"))
+            .bits(false);
+
+    private final FieldReader requests = new FieldReader(true);
+    private final FieldReader responses = new FieldReader(false);
+    private final BatchHeaders headers = new BatchHeaders();
+    private @Nullable RecordedExchange exchange;
+
+    /** The index in the current chunk from which nothing has been copied or omitted yet. */
+    private int position;
+
+    /** The records that have ended since the last copy. */
+    private @Nullable Batches omitted;
+
+    static boolean isNeededFor(ApiKeys api) {
+        return api == ApiKeys.PRODUCE || api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH;
+    }
+
+    void startRequest(short version) {
+        requests.start(ApiKeys.PRODUCE, version, PRODUCE_FIELDS);
+    }
+
+    /** Returns the index up to which the next chunk of a Produce request may be copied. */
+    int request(ByteBuf chunk) {
+        if (requests.hasFinished()) {
+            return chunk.readerIndex();
+        }
+        requests.read(chunk, this);
+        return requests.position();
+    }
+
+    /** Starts a Fetch or ShareFetch response, and returns the reader that will walk it. */
+    FieldReader startResponse(ApiKeys api, short version, RecordedExchange of) {
+        exchange = of;
+        omitted = null;
+        responses.start(api, version, api == ApiKeys.FETCH ? FETCH_FIELDS : SHARE_FETCH_FIELDS);
+        return responses;
+    }
+
+    /** Passes what lies between the records of a chunk to the exchange. */
+    void response(ByteBuf chunk, boolean last) {
+        position = chunk.readerIndex();
+        responses.read(chunk, this);
+        copyUpTo(chunk, chunk.writerIndex(), last);
+    }
+
+    @Override
+    public void arrayStarted(Field aborted) {
+        headers.reset();
+    }
+
+    @Override
+    public void elementEnded(Field aborted) {
+        headers.aborted(responses);
+    }
+
+    @Override
+    public void content(Field records, ByteBuf chunk, int from, int to) {
+        copyUpTo(chunk, from, false);
+        position = to;
+        if (records == BatchHeaders.RECORDS) {
+            headers.read(chunk, from, to);
+        }
+        if (responses.hasEndedContent()) {
+            omitted = headers.take();
+        }
+    }
+
+    private void copyUpTo(ByteBuf chunk, int end, boolean last) {
+        if (last || end > position) {
+            Objects.requireNonNull(exchange).copyResponse(omitted, chunk, position, end, last);
+            omitted = null;
+        }
+    }
+}

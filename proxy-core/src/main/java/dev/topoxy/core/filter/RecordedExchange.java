@@ -1,0 +1,126 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.wire.Batches;
+import dev.topoxy.core.wire.FieldReader;
+import dev.topoxy.core.wire.FrameSink;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/** Copies one request and its response into a {@link Playback}, piece by piece, and later shows them to its observers. */
+final class RecordedExchange {
+    private static final FrameSink NOWHERE = (bytes, last) -> {};
+
+    /** The heap for this object, or for the batches before a piece. */
+    private static final int BYTES = 64;
+
+    private final Playback playback;
+    private final ApiKeys api;
+    private final short version;
+
+    // Only used on the event loop.
+    private final @Nullable RecordRemover remover;
+    private boolean isComplete;
+
+    // Only used while the backlog is applied.
+    private @Nullable Tap tap;
+    private boolean hasRequest;
+    private boolean hasResponse;
+
+    /** Starts the request. The remover is null for an API without records. */
+    RecordedExchange(Playback playback, ApiKeys api, short version, @Nullable RecordRemover remover) {
+        this.playback = playback;
+        this.api = api;
+        this.version = version;
+        this.remover = remover;
+        if (remover != null && api == ApiKeys.PRODUCE) {
+            remover.startRequest(version);
+        }
+    }
+
+    void request(ByteBuf chunk, boolean last) {
+        int to = remover != null && api == ApiKeys.PRODUCE ? remover.request(chunk) : chunk.writerIndex();
+        if (playback.isRecording() && (last || to > chunk.readerIndex())) {
+            byte[] piece = copy(chunk, chunk.readerIndex(), to);
+            playback.append((long) BYTES + piece.length, () -> playRequest(piece, last));
+        }
+    }
+
+    /** Returns the reader that will walk the response, or null if it is copied whole. */
+    @Nullable
+    FieldReader startResponse() {
+        return remover == null || api == ApiKeys.PRODUCE ? null : remover.startResponse(api, version, this);
+    }
+
+    void response(ByteBuf chunk, boolean last) {
+        if (remover == null || api == ApiKeys.PRODUCE) {
+            copyResponse(null, chunk, chunk.readerIndex(), chunk.writerIndex(), last);
+        } else {
+            remover.response(chunk, last);
+        }
+    }
+
+    /**
+     * Copies the next piece of the response.
+     *
+     * @param omitted stands for the records between the previous piece and this one, if there are any
+     */
+    void copyResponse(@Nullable Batches omitted, ByteBuf chunk, int from, int to, boolean last) {
+        isComplete = last;
+        if (playback.isRecording()) {
+            byte[] piece = copy(chunk, from, to);
+            playback.append((long) BYTES + piece.length, () -> playResponse(omitted, piece, last));
+        }
+    }
+
+    /** Ends the exchange, which may have had no response. */
+    void release() {
+        if (!isComplete) {
+            playback.append(0, this::releaseTap);
+        }
+    }
+
+    private static byte[] copy(ByteBuf chunk, int from, int to) {
+        byte[] piece = new byte[to - from];
+        chunk.getBytes(from, piece);
+        return piece;
+    }
+
+    private void playRequest(byte[] piece, boolean last) {
+        if (!hasRequest) {
+            hasRequest = true;
+            tap = playback.tap(api, version);
+            if (tap != null) {
+                tap.before(NOWHERE);
+            }
+        }
+        if (tap != null) {
+            tap.accept(Unpooled.wrappedBuffer(piece), last);
+        }
+    }
+
+    private void playResponse(@Nullable Batches omitted, byte[] piece, boolean last) {
+        if (tap == null) {
+            return;
+        }
+        if (!hasResponse) {
+            hasResponse = true;
+            var unused = tap.startResponse();
+        }
+        if (omitted != null) {
+            tap.omitRecords(omitted);
+        }
+        tap.response(Unpooled.wrappedBuffer(piece), last);
+        if (last) {
+            releaseTap();
+        }
+    }
+
+    private void releaseTap() {
+        if (tap != null) {
+            playback.release(tap);
+            tap = null;
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.core.limit.HeapSize;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in for observers that must not run on the event loop. It copies the frames of one connection into a {@link
+ * Backlog}, without keys and values. The observers get them in a {@link Playback}.
+ *
+ * <p>If something does not fit, the playback ends, and a new one begins when the backlog has been applied up to there. So
+ * to observers, a gap looks like a client that has reconnected. A connection can have one recorder.
+ */
+public final class Recorder implements LoginObserver {
+    /**
+     * For whom recorders work. The functions are called while the backlog is applied.
+     *
+     * @param apis the APIs to copy. Of a Produce request, that is only the part up to {@code acks}.
+     * @param observers returns the observers for a playback. They cannot be message observers of APIs with records.
+     * @param gaps is told that exchanges of a connection have been missed, until about now. Empty means any connection.
+     */
+    public record Audience(
+            Backlog backlog,
+            Set<ApiKeys> apis,
+            Function<ClientConnection, List<Observer>> observers,
+            Consumer<Optional<ClientConnection>> gaps) {}
+
+    private final ClientConnection connection;
+    private final Audience audience;
+    private @Nullable HeapShare memory;
+    private @Nullable Function<RequestHeaderData, AuthorizableRequestContext> contexts;
+    private @Nullable Playback playback;
+    private Playback.@Nullable Peers peers;
+    private @Nullable RecordRemover remover;
+
+    public Recorder(ClientConnection connection, Audience audience) {
+        this.connection = connection;
+        this.audience = audience;
+    }
+
+    /** Takes what the {@link Observers} of a playback have in common with those of the connection. */
+    void attach(HeapShare forCopies, Function<RequestHeaderData, AuthorizableRequestContext> ofRequests) {
+        memory = forCopies;
+        contexts = ofRequests;
+    }
+
+    boolean records(short apiKey, short version) {
+        if (!ApiKeys.hasId(apiKey)) {
+            return false;
+        }
+        ApiKeys api = ApiKeys.forId(apiKey);
+        return audience.apis.contains(api) && version >= api.oldestVersion() && version <= api.latestVersion();
+    }
+
+    RecordedExchange start(ApiKeys api, short version) {
+        if (remover == null && RecordRemover.isNeededFor(api)) {
+            remover = new RecordRemover();
+        }
+        return new RecordedExchange(playback(), api, version, RecordRemover.isNeededFor(api) ? remover : null);
+    }
+
+    void exchanged(ApiKeys api, ApiMessage request, ApiMessage response, AuthorizableRequestContext client) {
+        if (audience.apis.contains(api)) {
+            ApiMessage sent = (ApiMessage) request.duplicate();
+            ApiMessage received = (ApiMessage) response.duplicate();
+            Playback to = playback();
+            to.append(
+                    HeapSize.of(List.of(sent, received, client)),
+                    () -> to.observers().exchanged(api, sent, received, client));
+        }
+    }
+
+    @Override
+    public void loginFailed(Optional<String> claimedUser, Errors error, String message) {
+        Playback to = playback();
+        to.append(
+                HeapSize.of(List.of(claimedUser, message)),
+                () -> to.observers().loginFailed(claimedUser, error, message));
+    }
+
+    @Override
+    public void connectionClosed() {
+        if (playback != null) {
+            playback.end(false);
+        }
+    }
+
+    /** Returns the playback for an exchange that starts, after telling it of a new login or broker. */
+    private Playback playback() {
+        if (playback == null || playback.isOver()) {
+            peers = readPeers();
+            playback = new Playback(connection, peers, audience);
+            playback.begin(Objects.requireNonNull(memory));
+        } else if (peers == null || !peers.areThoseOf(connection)) {
+            peers = readPeers();
+            playback.change(peers);
+        }
+        return playback;
+    }
+
+    private Playback.Peers readPeers() {
+        SecurityProtocol protocol =
+                Objects.requireNonNull(contexts).apply(new RequestHeaderData()).securityProtocol();
+        return new Playback.Peers(
+                connection.client(),
+                protocol,
+                connection.isJavaClient(),
+                connection.broker(),
+                connection.knownBrokerApis());
+    }
+}
