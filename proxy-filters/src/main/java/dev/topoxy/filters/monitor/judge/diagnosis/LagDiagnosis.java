@@ -16,6 +16,7 @@ import dev.topoxy.filters.monitor.model.application.Patience;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -200,12 +201,12 @@ final class LagDiagnosis {
                 .filter(this::isFallingBehind)
                 .flatMap(List::stream)
                 .toList();
-        behind.stream()
+        Collection<List<PartitionOffsets>> byTopic = behind.stream()
                 .collect(Collectors.groupingBy(PartitionOffsets::topic, TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .max(Comparator.comparingLong(LagDiagnosis::lag))
-                .ifPresent(this::addFallingBehind);
+                .values();
+        long most = byTopic.stream().mapToLong(LagDiagnosis::lag).max().orElse(0);
+        // Among topics with a similar lag, the title should not change with each commit.
+        byTopic.stream().filter(topic -> 2 * lag(topic) >= most).findFirst().ifPresent(this::addFallingBehind);
     }
 
     private boolean isFallingBehind(List<PartitionOffsets> partitions) {
@@ -215,12 +216,10 @@ final class LagDiagnosis {
         if (timeliness.contains(Timeliness.LATE_FOR_LONG)) {
             return trend.consumedPerSecond() > 0 || trend.grows();
         }
-        long overdue = partitions.stream()
-                .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
-                .sum();
+
         return timeliness.contains(Timeliness.LATE)
                 && Patience.BEHIND.isOverAfter(trend.behind())
-                && (application.norm().maxDelay().isPresent() || (overdue >= FEW && trend.grows()));
+                && (application.norm().maxDelay().isPresent() || (overdue(partitions) >= FEW && trend.grows()));
     }
 
     private void addFallingBehind(List<PartitionOffsets> behind) {

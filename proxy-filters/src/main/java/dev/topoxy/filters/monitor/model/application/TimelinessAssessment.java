@@ -46,8 +46,12 @@ final class TimelinessAssessment {
                 .filter(Trend::shrinks)
                 .isPresent();
         for (PartitionFigures each : late) {
-            if (gains || awaitsAdvancingRestore(each)) {
+            if (awaitsAdvancingRestore(each)) {
                 judged.put(each, Timeliness.CATCHING_UP);
+            } else if (gains) {
+                // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
+                // ahead.
+                judged.put(each, each.memberCommits() || rhythm.isRare() ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
             } else if (each.mayBeConstantDelay()) {
                 judged.put(each, Timeliness.UNKNOWN);
             }
