@@ -72,7 +72,9 @@ final class TimelinessAssessment {
         }
         long behind = figures.behind(allowed);
         if (behind == 0) {
-            return figures.overdue(allowed) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
+            // It has fetched them. The first commits only show a part of a long interval.
+            Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
+            return figures.overdue(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         } else if (behind <= Position.LIKELY_MARKERS
                 && figures.partition().isFetched(group)
                 && figures.hasFetchedAll()) {
