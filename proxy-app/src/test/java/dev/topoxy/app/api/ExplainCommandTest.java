@@ -14,10 +14,10 @@ import dev.topoxy.filters.monitor.judge.diagnosis.UnknownStatus;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.Norm;
 import dev.topoxy.filters.monitor.model.application.Norms;
-import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.ByteArrayOutputStream;
@@ -118,9 +118,8 @@ class ExplainCommandTest extends AbstractApiTest {
                 .membership(new Membership(members, List.of(), OptionalInt.empty()))
                 .offsets(Offsets.group(
                         Offsets.partition("in", 0, 5, 5, now, now),
-                        PartitionOffsets.builder(new TopicPartition("in", 1), PartitionState.UNATTENDED)
-                                .build(),
-                        PartitionOffsets.builder(new TopicPartition("in", 2), PartitionState.UNKNOWN)
+                        new PartitionBuilder(new TopicPartition("in", 1), PartitionState.UNATTENDED).build(),
+                        new PartitionBuilder(new TopicPartition("in", 2), PartitionState.UNKNOWN)
                                 .whyUnknown(Optional.of("Topoxy may not ask."))
                                 .build()))
                 .build();

@@ -56,7 +56,7 @@ public final class Offsets {
         Duration waited = end > committed ? Duration.between(since, now) : Duration.ZERO;
         long records = end - committed;
         long overdue = waited.toSeconds() > 30 ? records : 0;
-        return PartitionOffsets.builder(
+        return new PartitionBuilder(
                         new TopicPartition(topic, partition),
                         overdue > 0 ? PartitionState.BEHIND : PartitionState.CURRENT)
                 .readAt(since)

@@ -142,48 +142,43 @@ final class PartitionAssessment {
         PartitionState state = state();
         PartitionProgress progress = figures.progress();
         Uptime now = group.now();
-        return PartitionOffsets.builder(facts.name(), state)
-                .whyUnknown(
-                        state == PartitionState.UNKNOWN || backlog.isEmpty()
-                                ? Optional.of(whyUnknown())
-                                : Optional.empty())
-                .member(figures.partition().member().map(Member::id))
-                .readAt(now.toOptional(progress.readAt()).orElse(Instant.EPOCH))
-                .fetchedAt(facts.fetch().map(PartitionFacts.Fetch::at))
-                .readElsewhere(progress.isReadElsewhere())
-                .commit(facts.commit()
-                        .filter(any -> facts.committed() >= 0)
-                        .map(commit -> new Commit(
-                                commit.offset(),
-                                commit.since(),
-                                progress.lastMove() == Move.ADVANCED,
-                                facts.committer()
-                                        .map(PartitionFacts.Request::at)
-                                        .filter(commit.since()::isBefore))))
-                .log(facts.log())
-                .backlog(backlog)
-                .minimumBacklog(figures.minimumBacklog())
-                .unknownSince(
-                        backlog.isEmpty() && figures.isKnown()
-                                ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
-                                : Optional.empty())
-                // Without a member or a fetch, it may be a tool that moves the offset.
-                .consumedPerSecond(
-                        group.hasHadMembers() || facts.fetch().isPresent()
-                                ? figures.consumedPerSecond()
-                                : OptionalDouble.empty())
-                .arrivingPerSecond(figures.arrivingPerSecond())
-                .eventDelay(figures.eventDelay())
-                .trend(figures.memberAdvances() ? figures.trend() : Optional.empty())
-                .timeliness(timeliness)
-                .blockage(
-                        state == PartitionState.BLOCKED
-                                ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
-                                : Optional.empty())
-                .openTransaction(
-                        facts.log().filter(any -> state == PartitionState.HELD).map(this::openTransaction))
-                .loss(facts.loss())
-                .build();
+        Optional<Instant> unknownSince = backlog.isEmpty() && figures.isKnown()
+                ? now.toOptional(Math.min(figures.endKnownAt(), figures.commitKnownAt()))
+                : Optional.empty();
+        // Without a member or a fetch, it may be a tool that moves the offset.
+        boolean hasReader = group.hasHadMembers() || facts.fetch().isPresent();
+        return new PartitionOffsets(
+                facts.topic(),
+                facts.partition(),
+                state,
+                state == PartitionState.UNKNOWN || backlog.isEmpty() ? Optional.of(whyUnknown()) : Optional.empty(),
+                figures.partition().member().map(Member::id),
+                now.toOptional(progress.readAt()).orElse(Instant.EPOCH),
+                facts.fetch().map(PartitionFacts.Fetch::at),
+                progress.isReadElsewhere(),
+                facts.committed() >= 0 ? facts.commit().map(this::commit) : Optional.empty(),
+                facts.log(),
+                backlog,
+                backlog.or(figures::minimumBacklog),
+                unknownSince,
+                hasReader ? figures.consumedPerSecond() : OptionalDouble.empty(),
+                figures.arrivingPerSecond(),
+                figures.eventDelay(),
+                figures.memberAdvances() ? figures.trend() : Optional.empty(),
+                timeliness,
+                state == PartitionState.BLOCKED
+                        ? Optional.of(new Blockage(progress.offset(), figures.records(), figures.stalled()))
+                        : Optional.empty(),
+                state == PartitionState.HELD ? facts.log().map(this::openTransaction) : Optional.empty(),
+                facts.loss());
+    }
+
+    private Commit commit(PartitionFacts.Commit commit) {
+        return new Commit(
+                commit.offset(),
+                commit.since(),
+                figures.progress().lastMove() == Move.ADVANCED,
+                facts.committer().map(PartitionFacts.Request::at).filter(commit.since()::isBefore));
     }
 
     private OpenTransaction openTransaction(Log log) {

@@ -31,6 +31,7 @@ import dev.topoxy.filters.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.filters.monitor.observe.traffic.Transactions;
 import dev.topoxy.filters.monitor.observe.traffic.Transactions.Abort;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,8 +87,8 @@ class AdviceTest {
                 .activity(new GroupActivity(threads, List.of(), Optional.empty(), Optional.empty()));
     }
 
-    private static PartitionOffsets.Builder partition(int number, PartitionState state) {
-        return PartitionOffsets.builder(new TopicPartition("payments", number), state)
+    private static PartitionBuilder partition(int number, PartitionState state) {
+        return new PartitionBuilder(new TopicPartition("payments", number), state)
                 .member(Optional.of("m1"))
                 .backlog(Optional.of(new Backlog(939, 1_000, 1_000, WAITED, WAITED, false)));
     }
@@ -232,7 +233,7 @@ class AdviceTest {
     }
 
     private static PartitionOffsets behind(String topic, int number, String member, long records) {
-        return PartitionOffsets.builder(new TopicPartition(topic, number), PartitionState.BEHIND)
+        return new PartitionBuilder(new TopicPartition(topic, number), PartitionState.BEHIND)
                 .member(Optional.of(member))
                 .backlog(Optional.of(new Backlog(939, records, records, WAITED, WAITED, false)))
                 .trend(Optional.of(new Trend(WAITED, 10, 2)))

@@ -28,6 +28,7 @@ import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamPro
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import dev.topoxy.filters.testkit.ReportedMetrics;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Rule;
@@ -94,10 +95,7 @@ class DiagnosisTest {
         offsets = Offsets.group(current);
         assertThat(Diagnosis.isWorking(shop())).isTrue();
 
-        offsets = Offsets.group(
-                current,
-                PartitionOffsets.builder(new TopicPartition("payments", 1), state)
-                        .build());
+        offsets = Offsets.group(current, new PartitionBuilder(new TopicPartition("payments", 1), state).build());
 
         assertThat(Diagnosis.isWorking(shop())).isFalse();
     }

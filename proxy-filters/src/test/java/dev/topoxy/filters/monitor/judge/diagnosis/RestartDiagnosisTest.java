@@ -8,6 +8,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,7 +250,7 @@ class RestartDiagnosisTest {
         Instant since = shop.now;
         shop.offsets = () -> {
             PartitionOffsets waiting = Offsets.partition("payments", 0, 939, 2_000, since, shop.now);
-            return Offsets.group(PartitionOffsets.builder(waiting.name(), waiting.state())
+            return Offsets.group(new PartitionBuilder(waiting.name(), waiting.state())
                     .commit(waiting.commit())
                     .backlog(waiting.backlog())
                     .fetchedAt(Optional.of(since))

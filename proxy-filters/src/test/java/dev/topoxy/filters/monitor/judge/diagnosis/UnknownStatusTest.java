@@ -9,6 +9,7 @@ import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.share.fleet.ObservedPeriod;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,8 @@ class UnknownStatusTest {
     @Test
     void the_reason_stays_short_with_many_partitions() {
         PartitionOffsets[] partitions = IntStream.range(0, 1_000)
-                .mapToObj(number -> PartitionOffsets.builder(new TopicPartition("in", number), PartitionState.BEHIND)
-                        .build())
+                .mapToObj(
+                        number -> new PartitionBuilder(new TopicPartition("in", number), PartitionState.BEHIND).build())
                 .toArray(PartitionOffsets[]::new);
 
         assertThat(UnknownStatus.reason(

@@ -33,6 +33,7 @@ import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.ManualClock;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
 import java.time.Instant;
@@ -361,7 +362,7 @@ class RiskChecksTest {
     void an_application_that_catches_up_in_time_loses_nothing(double consumedPerSecond, boolean atRisk) {
         Application.Builder shop = behind("shop", Duration.ofDays(5), 1);
         PartitionOffsets known = shop.build().offsets().partitions().get(0);
-        shop.offsets(Offsets.group(PartitionOffsets.builder(known.name(), PartitionState.BEHIND)
+        shop.offsets(Offsets.group(new PartitionBuilder(known.name(), PartitionState.BEHIND)
                 .commit(known.commit())
                 .log(known.log())
                 .backlog(known.backlog())

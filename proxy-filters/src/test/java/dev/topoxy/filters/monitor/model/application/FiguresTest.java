@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -18,8 +19,8 @@ class FiguresTest {
 
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
-    private static PartitionOffsets.Builder partition(String topic) {
-        return PartitionOffsets.builder(new TopicPartition(topic, 0), PartitionState.CURRENT);
+    private static PartitionBuilder partition(String topic) {
+        return new PartitionBuilder(new TopicPartition(topic, 0), PartitionState.CURRENT);
     }
 
     private static Optional<Long> end(long committed, Instant committedAt) {

@@ -13,6 +13,7 @@ import dev.topoxy.filters.monitor.observe.offset.Trail.Point;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
 import dev.topoxy.filters.monitor.observe.traffic.TopicUse;
 import dev.topoxy.filters.testkit.Offsets;
+import dev.topoxy.filters.testkit.PartitionBuilder;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -59,8 +60,7 @@ class LedgerTest {
                 Optional.empty(),
                 false,
                 Optional.empty());
-        GroupOffsets read = Offsets.group(
-                PartitionOffsets.builder(input.name(), PartitionState.CURRENT).build());
+        GroupOffsets read = Offsets.group(new PartitionBuilder(input.name(), PartitionState.CURRENT).build());
         ledger = ledger.after(new GroupSituation(application, facts, new Uptime(0, now)), read, 100);
         now = now.plusSeconds(10);
     }
