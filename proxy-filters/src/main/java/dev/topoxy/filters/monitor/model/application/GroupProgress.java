@@ -32,7 +32,9 @@ final class GroupProgress {
     private Habits habits = new Habits();
     private JobSchedule schedule = JobSchedule.NONE;
 
-    private PartitionPasts pasts = new PartitionPasts();
+    /** What waited before this proxy started, until the offsets of its partition are known. */
+    private final Map<TopicPartition, WaitingRecords> earlier = new HashMap<>();
+
     private boolean hasHadMembers;
     private boolean isShareGroup;
     private boolean commits;
@@ -77,7 +79,7 @@ final class GroupProgress {
         copy.stalledFrom = stalledFrom;
         copy.stalledTo = stalledTo;
         copy.resetAt = resetAt;
-        copy.pasts = pasts.copy();
+
         copy.committedBeforeStart = committedBeforeStart;
         return copy;
     }
@@ -99,17 +101,22 @@ final class GroupProgress {
 
     /** Adds what is known about the records that waited before this proxy started. */
     synchronized void addPast(List<WaitingRecords> waiting) {
-        waiting.forEach(pasts::add);
+        // A checkpoint comes first, and does not rest on the timestamps of records.
+        waiting.forEach(each ->
+                earlier.merge(each.name(), each, (first, later) -> first.includes(later.offset()) ? first : later));
     }
 
     /** Returns what a checkpoint must keep, or empty if no offset is known. */
     synchronized Optional<SavedProgress> toSave(Uptime now) {
+        Map<TopicPartition, WaitingRecords> waiting = new HashMap<>(earlier);
+        partitions.forEach(
+                (name, progress) -> WaitingRecords.of(name, progress, now).ifPresent(each -> waiting.put(name, each)));
         return partitions.values().stream().anyMatch(each -> each.offset() >= 0)
                 ? Optional.of(new SavedProgress(
                         hasHadMembers,
                         isShareGroup,
                         commits,
-                        pasts.toSave(partitions, now).toList(),
+                        List.copyOf(waiting.values()),
                         Map.of(),
                         habits.list(now),
                         SavedProgress.Job.of(schedule, now)))
@@ -159,7 +166,20 @@ final class GroupProgress {
     }
 
     private synchronized Map<TopicPartition, Long> takeUndated(List<PartitionFigures> figures) {
-        return pasts.takeQuestions(figures);
+        Map<TopicPartition, Long> undated = new HashMap<>();
+        for (PartitionFigures each : figures) {
+            PartitionProgress progress = each.progress();
+            // A group that keeps up has passed the first records with its next commit.
+            boolean isOverdue = each.minimumBacklog()
+                    .filter(backlog -> backlog.overdue() > 0
+                            && Patience.COMMIT.isOverAfter(backlog.age().minus(Application.INTERVAL)))
+                    .isPresent();
+            if (isOverdue && progress.isAmongFirstRecords() && !progress.isDated()) {
+                progress.markDated();
+                undated.put(each.partition().name(), progress.offset());
+            }
+        }
+        return undated;
     }
 
     /** Updates one partition. If its member has committed, adds for how long it had let the records wait. */
@@ -214,7 +234,9 @@ final class GroupProgress {
                 .fetch()
                 .flatMap(progress::takeCommittedTransaction)
                 .ifPresent(ended -> habits.transactionCommitted(topic, ended.from(), ended.to()));
-        pasts.applyTo(progress, partition.name(), group);
+        if (figures.isKnown()) {
+            Optional.ofNullable(earlier.remove(partition.name())).ifPresent(waiting -> waiting.extend(progress, group));
+        }
         return figures;
     }
 

@@ -2,6 +2,7 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.filters.monitor.model.application.PartitionOffsets.Timeliness;
 import dev.topoxy.filters.monitor.observe.offset.Uptime;
+import java.time.Duration;
 
 /**
  * Counts for how long the records of a partition have been late. The count falls while they are caught up, and only starts
@@ -29,6 +30,13 @@ record LateTime(long millis, long countedTo) {
     /** Gives a reader that has returned the time for two commits, which show whether it catches up. */
     LateTime afterReturn() {
         return new LateTime(Math.min(millis, LIMIT - Patience.BLOCKED.duration().toMillis()), countedTo);
+    }
+
+    /** Continues a count from before this proxy started, and leaves the reader the time for a commit. */
+    LateTime resumed(Duration earlier) {
+        long kept =
+                Math.min(earlier.toMillis(), LIMIT - Patience.COMMIT.duration().toMillis());
+        return new LateTime(Math.max(millis, kept), countedTo);
     }
 
     boolean isUp() {

@@ -45,6 +45,7 @@ final class PartitionProgress {
     private long seek = -1;
     private long lastStable = -1;
     private long firstEnd = -1;
+    private boolean isDated;
     private long firstOffset = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
@@ -305,6 +306,24 @@ final class PartitionProgress {
     /** Returns whether the group has not got past the records that were there when the log was first seen. */
     boolean isAmongFirstRecords() {
         return offset >= 0 && firstEnd - offset > Position.LIKELY_MARKERS;
+    }
+
+    /** Returns whether the age of those first records is known, or has been asked for. */
+    boolean isDated() {
+        return isDated;
+    }
+
+    void markDated() {
+        isDated = true;
+    }
+
+    /** Returns for how long a member has been late without an alarm. The next member starts anew. */
+    Duration lateFor() {
+        return Duration.ofMillis(memberId.isEmpty() || lateTime.isUp() ? 0 : lateTime.millis());
+    }
+
+    void wasLateFor(Duration earlier) {
+        lateTime = lateTime.resumed(earlier);
     }
 
     Move lastMove() {

@@ -1,6 +1,10 @@
 package dev.topoxy.filters.monitor.model.application;
 
+import dev.topoxy.filters.monitor.model.application.PartitionProgress.Condition;
 import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
+import dev.topoxy.filters.monitor.observe.offset.OffsetCurve.Point;
+import dev.topoxy.filters.monitor.observe.offset.Uptime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +17,10 @@ import org.apache.kafka.common.TopicPartition;
  * @param offset the first waiting record
  * @param stalledSince since when the group had not advanced, if that is known
  * @param ends the end of the log over time, the earliest first
+ * @param lateFor the count of {@link LateTime}, which a proxy that keeps restarting would otherwise never complete
  */
-record WaitingRecords(String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends) {
+record WaitingRecords(
+        String topic, int partition, long offset, Optional<Instant> stalledSince, List<End> ends, Duration lateFor) {
 
     record End(Instant time, long offset) {}
 
@@ -25,7 +31,46 @@ record WaitingRecords(String topic, int partition, long offset, Optional<Instant
                 name.partition(),
                 first.offset(),
                 Optional.empty(),
-                List.of(new End(first.time(), first.offset() + 1)));
+                List.of(new End(first.time(), first.offset() + 1)),
+                Duration.ZERO);
+    }
+
+    /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
+    static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, Uptime now) {
+        long waited = now.millis() - progress.ends().timeAbove(progress.offset(), now.millis());
+        if (!progress.holds(Condition.WAITING) || !Patience.COMMIT.isOverAfter(Duration.ofMillis(waited))) {
+            return Optional.empty();
+        }
+        List<End> ends = progress.ends().points().stream()
+                .map(point -> new End(now.toInstant(point.time()), point.offset()))
+                .toList();
+        Optional<Instant> stalledSince = now.toOptional(progress.since(Condition.WAITING));
+        return Optional.of(new WaitingRecords(
+                name.topic(), name.partition(), progress.offset(), stalledSince, ends, progress.lateFor()));
+    }
+
+    /** Extends the progress of the partition to the time before the start, unless the group has passed these records. */
+    void extend(PartitionProgress progress, GroupSituation group) {
+        // The brokers were asked about one record, which a slow group may have passed since.
+        if (!includes(progress.offset()) && !(progress.isDated() && progress.isAmongFirstRecords())) {
+            return;
+        }
+        progress.markDated();
+        Uptime now = group.now();
+        progress.ends()
+                .prepend(ends.stream()
+                        .map(end -> new Point(now.toMillis(end.time), end.offset))
+                        .toList());
+        boolean hasShrunk =
+                ends.stream().anyMatch(end -> end.offset - offset > progress.firstEnd() - progress.offset());
+        if (!hasShrunk) {
+            progress.wasLateFor(lateFor);
+        }
+        boolean hasStood = stalledSince.isPresent() || (group.hasHadMembers() && !group.hasMembers());
+        if (hasStood && offset == progress.offset() && progress.advancedAt() == Uptime.NEVER) {
+            long arrivedAt = progress.ends().timeAbove(offset, now.millis());
+            progress.notAfter(Condition.WAITING, stalledSince.map(now::toMillis).orElse(arrivedAt));
+        }
     }
 
     TopicPartition name() {

@@ -25,6 +25,9 @@ final class CheckpointWriter {
 
     private static final Duration INTERVAL = Duration.ofMinutes(5);
 
+    /** The first interval is shorter, or a proxy that crashes every minute would never save what it sees. */
+    private static final Duration FIRST_INTERVAL = Duration.ofSeconds(40);
+
     /** Twice the default of {@code offsets.retention.minutes}, so that a checkpoint outlives the offsets of its group. */
     private static final Duration RETENTION = Duration.ofDays(14);
 
@@ -122,7 +125,9 @@ final class CheckpointWriter {
     void found(Checkpoint checkpoint, long revision) {
         states.tryPutQuietly(
                 checkpoint.application(),
-                State.NEW.written(checkpoint, revision).checked(revision, clock.instant()));
+                State.NEW
+                        .written(checkpoint, revision)
+                        .checked(revision, clock.instant().minus(INTERVAL).plus(FIRST_INTERVAL)));
     }
 
     void hurry(String application) {

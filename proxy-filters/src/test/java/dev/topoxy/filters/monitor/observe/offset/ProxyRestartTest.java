@@ -224,6 +224,28 @@ class ProxyRestartTest {
         assertThat(kinds()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void a_proxy_that_crashes_every_minute_still_raises_the_alarm_and_keeps_it(Fault fault) {
+        useFileStore();
+        world.input(10);
+        SimulatedConsumer consumer = world.start(0, 1);
+        consumer.namesPartitions = true;
+        world.run(360);
+        fault.cause.accept(consumer);
+
+        for (int minute = 0; minute < 10 && kinds().isEmpty(); minute++) {
+            world.restartProxy();
+            world.run(55);
+        }
+
+        assertThat(kinds()).containsExactly(fault.kind);
+        for (int minute = 0; minute < 10; minute++) {
+            world.restartProxy();
+            world.run(55, () -> assertThat(kinds()).containsExactly(fault.kind));
+        }
+    }
+
     @Test
     void the_title_of_a_stop_keeps_counting() {
         useFileStore();
