@@ -217,7 +217,7 @@ final class Diagnostician {
             return fleet.whyMembersAreMissing(application.name())
                     .or(() -> Optional.of(UnknownStatus.reason(application)));
         }
-        return problems.evidentlyWorks(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
+        return Diagnosis.isWorking(application) ? Optional.empty() : Optional.of(UnknownStatus.reason(application));
     }
 
     private Verdict.Findings findings(Application application) {

@@ -82,7 +82,7 @@ public final class ProblemTracker {
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
         boolean isCutOff = before.entries().stream().anyMatch(ProblemTracker::mayStillBeCutOff);
-        boolean recovers = !before.isEmpty() && evidentlyWorks(application);
+        boolean recovers = !before.isEmpty() && Diagnosis.isWorking(application);
         workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         ProblemHistory after = before.after(
                 found.stream()
@@ -103,7 +103,7 @@ public final class ProblemTracker {
                 earliestStart(application),
                 application.norm(),
                 application.time());
-        if (!before.reported().isEmpty() || !after.reported().isEmpty() || evidentlyWorks(application)) {
+        if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
             lastVerdicts.tryPut(name, application.time());
         }
         if (after.isEmpty()) {
@@ -196,11 +196,6 @@ public final class ProblemTracker {
 
     private Duration uptime() {
         return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
-    }
-
-    /** Returns whether an application works, and this proxy has run long enough to tell. */
-    public boolean evidentlyWorks(Application application) {
-        return Diagnosis.isWorking(application);
     }
 
     /** Returns the time of the diagnosis after the last verdict. An earlier start would contradict that verdict. */

@@ -158,9 +158,10 @@ final class GroupProgress {
                                 && (start <= createdAt
                                         || figures.stream().allMatch(each -> each.isProcessedUntil(start))));
 
+        boolean mayWait = earlier.isEmpty() && !Patience.OFFSETS.isOverAfter(followedFor);
         return new Result(
                 snapshot(figures, group, rhythm, read.size() < selected.size()),
-                sources -> new MissingOffsets(group, rhythm, sources).questions(figures, followedFor),
+                sources -> new MissingOffsets(group, rhythm, sources).questions(figures, mayWait),
                 read.isEmpty() && !group.hasMembers() && selection.hasLostCommits(),
                 () -> takeUndated(figures));
     }

@@ -6,7 +6,6 @@ import dev.topoxy.filters.monitor.observe.group.Membership;
 import dev.topoxy.filters.monitor.observe.offset.GroupFacts;
 import dev.topoxy.filters.monitor.observe.offset.OffsetQuestions;
 import dev.topoxy.filters.monitor.observe.offset.PartitionFacts;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -35,11 +34,11 @@ final class MissingOffsets {
     /**
      * Returns the questions of this proxy.
      *
-     * @param followedFor the time since it first judged the group
+     * @param mayWait whether it has only just met the group, and knows of no records that waited before
      */
-    OffsetQuestions questions(List<PartitionFigures> all, Duration followedFor) {
+    OffsetQuestions questions(List<PartitionFigures> all, boolean mayWait) {
         // A starting group gets time for its first fetches. Asking earlier would cost each sidecar an admin client.
-        boolean isStarting = group.hasMembers() && !Patience.OFFSETS.isOverAfter(followedFor);
+        boolean isStarting = group.hasMembers() && mayWait;
         List<PartitionFigures> own = all.stream()
                 .filter(each -> sources.asksFor(each.partition().name()) && !(isStarting && !each.isKnown()))
                 .toList();

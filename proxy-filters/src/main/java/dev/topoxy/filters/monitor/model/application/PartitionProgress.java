@@ -46,6 +46,10 @@ final class PartitionProgress {
     private long lastStable = -1;
     private long firstEnd = -1;
     private boolean isDated;
+
+    /** Whether a query has found the first position, which the group may have reached long before. */
+    private boolean isFirstPositionOld;
+
     private long firstOffset = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
@@ -158,7 +162,13 @@ final class PartitionProgress {
         }
         if (lastMove != Move.ADVANCED) {
             measureAnew();
+        } else if (isFirstPositionOld && holds(Condition.OVERDUE)) {
+            // The rate would be too high, and prove that a slow group catches up.
+            positions.clear();
         }
+        isFirstPositionOld = lastMove == Move.JUMPED
+                && !byReader
+                && facts.lookup().filter(lookup -> !lookup.sender().isEmpty()).isEmpty();
         processedTo = position.processedTo();
         return lastMove;
     }
@@ -204,6 +214,10 @@ final class PartitionProgress {
 
     /** Adds the latest bounds of the log, and the position of the group if it is exact. */
     void sample(PartitionFacts.Log log, boolean isWaiting, Move move, GroupSituation group) {
+        if (firstEnd < 0 && isWaiting && move == Move.NONE) {
+            // A slow reader may have committed long before the end became known.
+            positions.add(movedAt, offset);
+        }
         firstEnd = firstEnd < 0 ? log.end() : firstEnd;
         firstOffset = firstOffset < 0 ? offset : firstOffset;
         long knownAt = group.now().toMillis(log.knownAt());

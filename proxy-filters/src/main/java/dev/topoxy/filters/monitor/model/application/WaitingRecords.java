@@ -38,7 +38,8 @@ record WaitingRecords(
     /** Returns what a checkpoint must keep. Records that have only waited briefly would change it all the time. */
     static Optional<WaitingRecords> of(TopicPartition name, PartitionProgress progress, Uptime now) {
         long waited = now.millis() - progress.ends().timeAbove(progress.offset(), now.millis());
-        if (!progress.holds(Condition.WAITING) || !Patience.COMMIT.isOverAfter(Duration.ofMillis(waited))) {
+        boolean isLate = !progress.lateFor().isZero() || Patience.BEHIND.isOverAfter(Duration.ofMillis(waited));
+        if (!progress.holds(Condition.WAITING) || !isLate) {
             return Optional.empty();
         }
         List<End> ends = progress.ends().points().stream()
