@@ -41,6 +41,7 @@ final class PartitionProgress {
     private long readAt = Uptime.NEVER;
 
     private long processedTo = -1;
+    private boolean knowsCommit;
     private long offset = -1;
     private long seek = -1;
     private long lastStable = -1;
@@ -130,6 +131,7 @@ final class PartitionProgress {
         readAt = partition.readAt();
 
         Move move = position.processedTo() == processedTo ? Move.NONE : moveTo(partition, position, group);
+        knowsCommit = partition.facts().commit().isPresent();
         skipUnreadable(partition.facts(), position, move);
         return move;
     }
@@ -147,7 +149,9 @@ final class PartitionProgress {
                 : !group.commits();
 
         movedAt = committed.map(group.now()::toMillis).orElse(group.observedUntil());
-        if (processedTo < 0) {
+        // The first offset that the brokers name replaces a guess, and may have been committed long ago.
+        boolean isFirst = processedTo < 0 || (position.isCommit() && !byReader && !knowsCommit);
+        if (isFirst) {
             lastMove = Move.JUMPED;
         } else if (isRead && isForward) {
             lastMove = Move.ADVANCED;
@@ -157,7 +161,7 @@ final class PartitionProgress {
                     ? Move.RESET
                     : Move.JUMPED;
         }
-        if (processedTo >= 0 && position.isCommit() && !byReader && lastMove != Move.RESET) {
+        if (!isFirst && position.isCommit() && !byReader && lastMove != Move.RESET) {
             changedElsewhereAt = movedAt;
         }
         if (lastMove != Move.ADVANCED) {
