@@ -1,5 +1,6 @@
 package dev.topoxy.filters.replay;
 
+import dev.topoxy.filters.replay.Excuse.Gap;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,7 +32,6 @@ final class KnownPlans {
             "poison-restarts-b:171", // a new sidecar has not heard the others yet
             "poison-threads-a:887", // the next thread joins through another gateway
             "poison-with-sidecar:320", // a gateway restarts during a loop
-            "rdkafka-hangs:949", // a client that hangs does not connect again
             "reset-tool:880", // a restart near the reset
             "restore-2.8:708", // a sidecar restarts during a restore
             "restore-4.4:703", // the member got its tasks during a pause
@@ -41,7 +41,10 @@ final class KnownPlans {
             "seeks-back:716", // a restarted proxy has not seen the lag grow
             "static-member-crashes:389"); // all that waited during a pause has the same time
 
-    private static final List<Excuse> EXCUSES = List.of();
+    private static final List<Excuse> EXCUSES = List.of(new Excuse(
+            Seed.parse("rdkafka-hangs:949"),
+            Gap.NO_ANSWER,
+            "The member leaves before the new proxy has learned of it, so only the brokers' list has the group."));
 
     private KnownPlans() {}
 

@@ -56,8 +56,8 @@ class NamedBrokersTest {
         Mark.Fault outage = tape.recording().marks(Mark.Fault.class).get(0);
         List<OptionalDouble> stopped = new ArrayList<>();
 
-        Replay.play(tape, Plan.asRecorded(tape), shown -> {
-            if (outage.at() <= shown.at() && shown.at() <= outage.until()) {
+        Replay.playUntil(outage.until(), tape, Plan.asRecorded(tape), shown -> {
+            if (outage.at() <= shown.at()) {
                 stopped.add(Shown.figure(shown.proxy(), name, Mark.Quantity.STOPPED));
             }
         });

@@ -2,6 +2,7 @@ package dev.topoxy.filters.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.monitor.Verdict;
 import dev.topoxy.filters.monitor.observe.activity.Activity;
 import dev.topoxy.filters.monitor.observe.activity.GroupActivity;
 import dev.topoxy.filters.monitor.observe.activity.ThreadActivity;
@@ -47,16 +48,9 @@ class RecordedActivitiesTest {
         Tape tape = Tape.named(recording);
         for (Plan plan : List.of(Plan.asRecorded(tape), Plan.balanced(tape))) {
             Map<Integer, GroupActivity> byProxy = new HashMap<>();
-            Replay.play(tape, plan, shown -> {
-                if (shown.at() <= second * 1_000L) {
-                    byProxy.put(
-                            shown.proxy().number(),
-                            shown.proxy()
-                                    .applications()
-                                    .verdictOn(recording)
-                                    .application()
-                                    .activity());
-                }
+            Replay.playUntil(second * 1_000L, tape, plan, shown -> {
+                Verdict verdict = shown.proxy().applications().verdictOn(recording);
+                byProxy.put(shown.proxy().number(), verdict.application().activity());
             });
 
             Instant from = tape.recording().start().plusSeconds(second).minus(PERIOD);

@@ -31,8 +31,8 @@ class RecordedRestoresTest {
     private static List<Look> looks(Tape tape, long from, long to) {
         List<Look> looks = new ArrayList<>();
         for (Plan plan : List.of(Plan.asRecorded(tape), Plan.balanced(tape))) {
-            Replay.play(tape, plan, shown -> {
-                if (from <= shown.at() && shown.at() <= to) {
+            Replay.playUntil(to, tape, plan, shown -> {
+                if (from <= shown.at()) {
                     Application application = shown.proxy()
                             .applications()
                             .find(plan.recording())

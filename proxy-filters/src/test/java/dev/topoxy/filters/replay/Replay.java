@@ -73,10 +73,15 @@ final class Replay {
 
     /** Also passes on what each proxy shows every few seconds. */
     static Replay play(Tape tape, Plan plan, Consumer<Shown> onlooker) {
+        return playUntil(tape.recording().length(), tape, plan, onlooker);
+    }
+
+    /** Leaves out the rest of the recording. */
+    static Replay playUntil(long end, Tape tape, Plan plan, Consumer<Shown> onlooker) {
         Replay replay = new Replay(tape, plan, onlooker);
         try (var unused =
                 new LoggedExceptions(text -> replay.add(new Violation(replay.now(), Violation.Type.EXCEPTION, text)))) {
-            replay.run();
+            replay.run(Math.min(end, tape.recording().length()));
         }
         return replay;
     }
@@ -125,10 +130,10 @@ final class Replay {
         return TimeUnit.NANOSECONDS.toMillis(time.nanoTime());
     }
 
-    private void run() {
+    private void run(long end) {
         List<WireEvent> events = recording.events();
         int next = 0;
-        for (Step step : steps()) {
+        for (Step step : steps(end)) {
             for (; next < events.size() && events.get(next).at() < step.at; next++) {
                 advanceTo(events.get(next).at());
                 clients.play(events.get(next));
@@ -142,7 +147,7 @@ final class Replay {
         time.advance(Duration.ofMillis(at).minusNanos(time.nanoTime()));
     }
 
-    private List<Step> steps() {
+    private List<Step> steps(long end) {
         List<Step> steps = new ArrayList<>();
         IntStream.range(0, plan.proxies().size()).forEach(number -> steps.add(new Step(0, () -> start(number))));
         for (Disturbance disturbance : plan.disturbances()) {
@@ -161,7 +166,7 @@ final class Replay {
                 .marks(Mark.Figure.class)
                 .forEach(figure -> steps.add(new Step(
                         figure.at(), () -> shown().forEach(shown -> expectations.checkFigure(figure, shown)))));
-        steps.removeIf(step -> step.at > recording.length());
+        steps.removeIf(step -> step.at > end);
         steps.sort(Comparator.comparingLong(Step::at));
         return steps;
     }

@@ -173,9 +173,9 @@ final class Sight {
         return plan.store() == Plan.Store.MEMORY ? shown.proxy().startedAt() : 0;
     }
 
-    /** Returns whether the brokers tell a proxy that the group has no member, and it cannot remember one. */
+    /** Returns whether the brokers tell a proxy that the group has no member, and none has outlasted its start. */
     boolean hasOnlyFoundEmptyGroup(Shown shown) {
-        return remembersSince(shown) > tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at())
+        return remembersSince(shown) + RECONNECTING > tape.lastResponse(ReplayedProxy.GROUP_APIS, shown.at())
                 && new RecordedBrokers(tape, plan.rights(), shown::at)
                         .haveMembers(Set.of(plan.recording()))
                         .containsValue(false);
