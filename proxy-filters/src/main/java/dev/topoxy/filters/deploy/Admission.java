@@ -102,19 +102,24 @@ final class Admission {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** A new version waits for its review. Any other instance may only have restarted, and must not depend on the store. */
+    /**
+     * A new version waits for its review. Any other instance may only have restarted, so it waits only as long as it would
+     * for a description. That bridges a short outage, and the start of its own sidecar.
+     */
     private CompletableFuture<Void> withoutStore(Candidate candidate) {
         boolean waits = candidate.isChanged();
         if (waits) {
             candidate.postponeReview(deployments.nanoTime());
         } else {
-            candidate.leaveToBroker();
+            candidate.askAgain();
         }
         log.warn(
                 candidate.groupId() + waits,
                 "Cannot review a new instance of application {}, because the description store or plugin is unavailable. {}",
                 LogText.quoted(candidate.groupId()),
-                waits ? "Its topology has changed, so it waits." : "It joins if its topics are unchanged.");
+                waits
+                        ? "Its topology has changed, so it waits."
+                        : "If that lasts and its topics are unchanged, it joins without a review.");
         return CompletableFuture.completedFuture(null);
     }
 

@@ -150,11 +150,6 @@ final class Candidate {
         reviewStartedAt = now;
     }
 
-    /** Lets the instance try to join without a review. */
-    synchronized void leaveToBroker() {
-        phase = new Unchanged();
-    }
-
     /** Records that another push would fail too. */
     synchronized void cannotDescribe(String memberId, long now) {
         phase = new Asked(memberId, now, MAX_HEARTBEATS_WITHOUT_PUSH);

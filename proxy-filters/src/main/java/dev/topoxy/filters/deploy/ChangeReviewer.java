@@ -62,14 +62,17 @@ final class ChangeReviewer {
         }
         return GroupQueries.describe(call, groupId).thenCompose(group -> switch (Errors.forCode(group.errorCode())) {
             case NONE, TOPIC_AUTHORIZATION_FAILED ->
-                storedDigest(groupId, joining, call).thenApply(Optional::isPresent);
+                storedDigest(groupId, joining, call).handle((digest, failure) -> failure != null || digest.isPresent());
             case GROUP_ID_NOT_FOUND, GROUP_AUTHORIZATION_FAILED, INVALID_GROUP_ID ->
                 CompletableFuture.completedFuture(false);
             default -> CompletableFuture.completedFuture(true);
         });
     }
 
-    /** Returns the digest of the description that is stored for the topics of a join. Empty if that fails. */
+    /**
+     * Returns the digest of the description that is stored for the topics of a join. The future completes on the event
+     * loop, and fails like that of {@link #review}.
+     */
     CompletableFuture<Optional<String>> storedDigest(
             String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
         return call.connection()
@@ -77,7 +80,12 @@ final class ChangeReviewer {
                 .thenCompose(clusterId ->
                         service.storedDigest(call.context(), TopologyDescriptionIds.of(clusterId, groupId, joining)))
                 .handleAsync(
-                        (digest, failure) -> failure == null ? digest : Optional.<String>empty(),
+                        (digest, failure) -> {
+                            if (failure != null) {
+                                throw new ReviewUnavailableException();
+                            }
+                            return digest;
+                        },
                         call.connection().eventLoop());
     }
 
