@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs commands with bash in a directory that is also the home directory. Closing it stops all commands. */
 final class Shell implements AutoCloseable {
@@ -93,7 +94,14 @@ final class Shell implements AutoCloseable {
     /** Starts a command in the background, and waits until it has logged a message. */
     ChildJvm startServer(String command, String message) {
         ChildJvm server = start("exec " + command);
-        await().atMost(TIMEOUT).until(() -> !server.isAlive() || output(server).contains(message));
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() -> !server.isAlive() || output(server).contains(message));
+        } catch (ConditionTimeoutException e) {
+            // A script passes SIGTERM on to its server, but not the SIGKILL of close().
+            server.stop();
+            throw new AssertionError("The server has not logged: " + message + "\n" + server.logTail(), e);
+        }
         assertThat(output(server)).contains(message);
         return server;
     }
