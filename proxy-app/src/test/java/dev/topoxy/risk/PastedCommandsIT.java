@@ -16,6 +16,7 @@ import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,6 +49,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.errors.StreamsException;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +64,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Pastes what Topoxy prints into a shell with Kafka's tools. The broker requires logins and ACLs. Beside the stopped
+ * Pastes what Topoxy prints into a shell with Kafka's tools. The broker requires TLS, logins and ACLs. Beside the stopped
  * application {@code orders}, it has {@code orders-eu}, and a topic of another team that is named like a changelog.
  */
 @Tag("long")
@@ -85,17 +88,25 @@ class PastedCommandsIT {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void start() throws Exception {
+        SelfSigned key = SelfSigned.make(directory, "broker", "CN=broker", "ip:127.0.0.1");
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withProperty(
+                        "listener.security.protocol.map", "CLIENT:SASL_SSL,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT")
+                .withProperty("ssl.keystore.location", key.keystore().toString())
+                .withProperty("ssl.keystore.password", SelfSigned.PASSWORD)
                 .withFastHeartbeats()
                 .withSasl(BrokerSasl.withAdmin()
                         .withPlainUser("eu", "secret")
+                        .withPlainUser("global", "secret")
                         .withPlainUser("classic", "secret")
                         .withPlainUser("streams", "secret")));
+        Map<String, String> settings = new HashMap<>(BrokerSasl.plainClient("admin", "admin-secret"));
+        settings.put("security.protocol", "SASL_SSL");
+        settings.put("ssl.truststore.location", key.truststore().toString());
+        settings.put("ssl.truststore.password", SelfSigned.PASSWORD);
         login = Files.write(
                 directory.resolve("admin login.properties"),
-                BrokerSasl.plainClient("admin", "admin-secret").entrySet().stream()
-                        .map(Object::toString)
-                        .toList());
+                settings.entrySet().stream().map(Object::toString).toList());
         shell = new OperatorShell(
                 directory, Map.of("BOOTSTRAP_SERVERS", cluster.bootstrap(), "COMMAND_CONFIG", login.toString()));
         int adminPort = FreePorts.one();
@@ -271,10 +282,38 @@ class PastedCommandsIT {
         }
     }
 
+    /** Kafka Streams loads its global tables before it subscribes, so the first start does not name the input. */
+    @Test
+    void a_global_table_takes_one_more_paste() throws Exception {
+        try (EndangeredApp app =
+                new EndangeredApp("new-global", around).with(BrokerSasl.plainClient("global", "secret"))) {
+            String table = "prices";
+            Consumer<StreamsBuilder> topology = builder -> {
+                builder.globalTable(table);
+                builder.<String, String>stream(app.input).groupByKey().reduce(String::concat);
+            };
+            app.create(app.input, table);
+            app.send("a");
+
+            for (String topic : List.of(table, app.input)) {
+                shell.paste(await("ACLs for " + topic)
+                        .until(() -> commandAfterFailure(app, topology), line -> line.contains(topic)));
+            }
+
+            app.start(topology);
+            app.awaitCommit(1);
+        }
+    }
+
     private static String commandAfterFailure(EndangeredApp app, Consumer<StreamsBuilder> topology) throws IOException {
         KafkaStreams denied = app.prepare(topology);
-        denied.start();
-        await("the application to fail").until(() -> denied.state() == KafkaStreams.State.ERROR);
+        try {
+            denied.start();
+            await("the application to fail").until(() -> denied.state() == KafkaStreams.State.ERROR);
+        } catch (StreamsException e) {
+            // A global table fails the start itself.
+            app.close();
+        }
         return app.get("applications").path("rejectedClients").findValuesAsText("command").stream()
                 .filter(line -> line.contains(app.name))
                 .findFirst()
@@ -310,12 +349,9 @@ class PastedCommandsIT {
 
     @Test
     void the_manual_rebuilds_the_state_of_only_one_application() throws Exception {
-        Matcher reset = Pattern.compile("`(kafka-streams-application-reset.sh [^`]+) --dry-run`")
-                .matcher(Files.readString(Workspace.module().resolveSibling("docs/problems.md")));
-        assertThat(reset.find()).isTrue();
-
-        shell.paste(reset.group(1).replace("INPUTS", orders.input).replace("INTERNAL", "orders-all-changelog")
-                + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" --command-config \"$COMMAND_CONFIG\"");
+        shell.paste(fromManual("kafka-streams-application-reset.sh")
+                .replace("INPUTS", orders.input)
+                .replace("INTERNAL", "orders-all-changelog"));
         orders.start(Losses.append(orders, "all"));
         orders.awaitCommit(1);
         orders.close();
@@ -323,6 +359,41 @@ class PastedCommandsIT {
         assertThat(orders.awaitOutput(2))
                 .as("with the old state, the second would be aa")
                 .containsExactly("a", "a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"classic, kafka-consumer-groups.sh", "streams, kafka-streams-groups.sh"})
+    void the_manual_moves_offsets_back_and_keeps_the_state(String protocol, String tool) throws Exception {
+        try (EndangeredApp app =
+                new EndangeredApp("moved-" + protocol, around).with(Map.of("group.protocol", protocol))) {
+            app.create(app.input, app.output);
+            app.send("a");
+            app.send("b");
+            app.start(Losses.append(app, "all"));
+            app.awaitCommit(2);
+            app.close();
+            Path file = Files.writeString(directory.resolve(app.name + ".csv"), app.input + ",0,1\n");
+            String move = fromManual("kafka-consumer-groups.sh --reset-offsets")
+                    .replace("kafka-consumer-groups.sh", tool)
+                    .replace("orders", app.name)
+                    .replace("FILE", file.toString());
+
+            assertThat(shell.paste(move + " --dry-run")).containsPattern(app.input + " +0 +1");
+            assertThat(app.committed(app.input)).isEqualTo(2);
+            shell.paste(move + " --execute");
+
+            app.start(Losses.append(app, "all"));
+            await("the repeated record")
+                    .untilAsserted(() -> assertThat(app.read(app.output)).endsWith("abb"));
+        }
+    }
+
+    /** Returns the command of a procedure, with the options to connect instead of {@code --dry-run}. */
+    private static String fromManual(String start) throws IOException {
+        Matcher command = Pattern.compile("`(" + start + " [^`]+) --dry-run`")
+                .matcher(Files.readString(Workspace.module().resolveSibling("docs/problems.md")));
+        assertThat(command.find()).as(start).isTrue();
+        return command.group(1) + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" --command-config \"$COMMAND_CONFIG\"";
     }
 
     @Test
