@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.testkit.ChildJvm;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaTools;
-import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,16 +34,9 @@ final class OperatorShell {
         directory = Files.createTempDirectory(parent, "shell");
         environment = new HashMap<>(variables);
         environment.put("PATH", directory + ":" + Path.of(System.getProperty("java.home"), "bin"));
-        environment.put("CLASSPATH", KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3));
-        String options = String.join(
-                " ",
-                ChildJvm.shortLived(
-                        "-Xmx256m",
-                        "'-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties") + "'"));
+        KafkaTools tools = new KafkaTools(KafkaArtifacts.V4_3);
         for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
-            Path script = Files.writeString(
-                    directory.resolve(tool.getKey()),
-                    "#!/bin/sh\nexec java " + options + " " + tool.getValue() + " \"$@\"\n");
+            Path script = Files.writeString(directory.resolve(tool.getKey()), tools.script(tool.getValue()));
             Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         }
     }

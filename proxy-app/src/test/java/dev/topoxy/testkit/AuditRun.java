@@ -15,6 +15,10 @@ public record AuditRun(int exitCode, String out, String err, Duration took) {
 
     private static final int TIMEOUT_SECONDS = 180;
 
+    /** Includes the options that the build sets for all proxies. */
+    private static final String JVM_OPTIONS = "-XX:+UseSerialGC -Xms16m -Xmx256m -XX:+ExitOnOutOfMemoryError "
+            + System.getenv().getOrDefault("TOPOXY_JVM_OPTS", "");
+
     /** Runs the command with these options, and waits for its end. */
     public static AuditRun of(String... options) throws IOException {
         List<String> args = new ArrayList<>(List.of("audit"));
@@ -26,7 +30,7 @@ public record AuditRun(int exitCode, String out, String err, Duration took) {
         try (ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 "audit",
                 ProxyProcess.productClassPath(),
-                List.of("-XX:+UseSerialGC", "-Xms16m", "-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
+                List.of(JVM_OPTIONS.strip().split(" +", -1)),
                 ProxyProcess.MAIN_CLASS,
                 args,
                 out,

@@ -22,7 +22,8 @@ final class CdsArchive {
         this.fresh = fresh;
     }
 
-    static CdsArchive of(String name, String classPath) {
+    static CdsArchive of(String version, String classPath) {
+        String name = "broker-" + version;
         String key = Integer.toHexString((classPath + System.getProperty("java.vm.version")).hashCode());
         Path directory = Workspace.target("kafka");
         Path archive = directory.resolve(name + "-" + key + ".jsa");

@@ -79,7 +79,13 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Returns the given JVM arguments, after those that save CPU time in a JVM that runs for a few minutes at most. */
     public static List<String> shortLived(String... jvmArgs) {
-        return Stream.concat(Stream.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), Stream.of(jvmArgs))
+        return Stream.concat(
+                        Stream.of(
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote"),
+                        Stream.of(jvmArgs))
                 .toList();
     }
 

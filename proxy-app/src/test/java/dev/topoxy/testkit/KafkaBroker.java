@@ -49,8 +49,13 @@ public final class KafkaBroker {
         this.version = spec.version();
     }
 
+    /** Returns the class path of a broker without a plugin. */
+    static String classPath(String version) {
+        return TestKitJar.get() + File.pathSeparator + KafkaArtifacts.brokerClassPath(version);
+    }
+
     private String classPath() {
-        String kafka = TestKitJar.get() + File.pathSeparator + KafkaArtifacts.brokerClassPath(version);
+        String kafka = classPath(version);
         return spec.pluginJar().map(jar -> kafka + File.pathSeparator + jar).orElse(kafka);
     }
 
@@ -81,7 +86,7 @@ public final class KafkaBroker {
             throw new IllegalStateException("broker " + nodeId + " is already running");
         }
         String classPath = classPath();
-        CdsArchive classes = CdsArchive.of("broker-" + version, classPath);
+        CdsArchive classes = CdsArchive.of(version, classPath);
         List<String> jvmArgs = new ArrayList<>(spec.jvmArgs().isEmpty() ? DEFAULT_JVM_ARGS : spec.jvmArgs());
         jvmArgs.addAll(classes.jvmArgs());
         jvmArgs.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties"));

@@ -63,10 +63,26 @@ public final class KafkaTools {
 
     /** Starts a tool in the background. The caller must close it. */
     public ChildJvm start(String mainClass, List<String> jvmArgs, List<String> args, Path out, Path err) {
-        List<String> all = new ArrayList<>(jvmArgs.isEmpty() ? DEFAULT_JVM_ARGS : jvmArgs);
-        all.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties"));
-        String classPath = KafkaArtifacts.brokerClassPath(version);
+        List<String> all = withSetup(jvmArgs.isEmpty() ? DEFAULT_JVM_ARGS : jvmArgs);
+        String classPath = KafkaBroker.classPath(version);
         String name = mainClass.substring(mainClass.lastIndexOf('.') + 1);
         return ChildJvm.start(new ChildJvm.Command(name, classPath, all, mainClass, args, out, err, Map.of()));
+    }
+
+    /** Returns a shell script that runs a tool with the {@code java} on the path. */
+    public String script(String mainClass) {
+        return "#!/bin/sh\nexec java '%s' -cp '%s' %s \"$@\"\n"
+                .formatted(String.join("' '", withSetup(DEFAULT_JVM_ARGS)), KafkaBroker.classPath(version), mainClass);
+    }
+
+    /** Adds the logging, and the archive of a broker, which has most classes that a tool needs. */
+    private List<String> withSetup(List<String> jvmArgs) {
+        List<String> all = new ArrayList<>(jvmArgs);
+        all.add("-Dlog4j2.configurationFile=" + Workspace.kafkaFile("tools-log4j2.properties"));
+        CdsArchive classes = CdsArchive.of(version, KafkaBroker.classPath(version));
+        if (classes.exists()) {
+            all.addAll(classes.jvmArgs());
+        }
+        return all;
     }
 }

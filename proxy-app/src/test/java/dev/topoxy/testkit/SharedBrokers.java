@@ -11,7 +11,7 @@ import java.util.Map;
 public final class SharedBrokers {
 
     /** Idle brokers use memory and CPU time. If all kept running, later tests would have less and less of both. */
-    private static final int MAX_IDLE_CLUSTERS = 3;
+    private static final int MAX_IDLE_CLUSTERS = 2;
 
     /** The least recently used cluster comes first. */
     private static final Map<ClusterSpec, KafkaCluster> RUNNING = new LinkedHashMap<>(16, 0.75f, true);
