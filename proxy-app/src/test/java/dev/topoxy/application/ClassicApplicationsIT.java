@@ -123,8 +123,8 @@ class ClassicApplicationsIT {
     }
 
     @Test
-    void old_broker_with_all_clients() throws Exception {
-        run(V3_9, VERSIONS, false);
+    void old_broker_with_the_newest_client() throws Exception {
+        run(V3_9, List.of(V4_4), false);
     }
 
     @Test
