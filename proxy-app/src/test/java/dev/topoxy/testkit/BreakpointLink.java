@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -69,6 +70,8 @@ public final class BreakpointLink implements AutoCloseable {
         return thread;
     });
 
+    private final Semaphore heartbeatResponses = new Semaphore(Integer.MAX_VALUE);
+
     private BreakpointLink(int port, int targetPort) throws IOException {
         this.targetPort = targetPort;
         listener = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
@@ -104,6 +107,19 @@ public final class BreakpointLink implements AutoCloseable {
         Cut cut = new Cut(clientId, response, new CompletableFuture<>());
         cuts.add(cut);
         return cut.done();
+    }
+
+    /** Delays the responses to heartbeats, and all that follow them, until they are released. */
+    public void holdHeartbeatResponses() {
+        heartbeatResponses.drainPermits();
+    }
+
+    public boolean holdsHeartbeatResponse() {
+        return heartbeatResponses.hasQueuedThreads();
+    }
+
+    public void releaseHeartbeatResponses() {
+        heartbeatResponses.release(Integer.MAX_VALUE);
     }
 
     private Breakpoint add(Breakpoint breakpoint) {
@@ -205,6 +221,7 @@ public final class BreakpointLink implements AutoCloseable {
             if (request == null) {
                 return false;
             }
+            heartbeatResponses.acquireUninterruptibly();
             var heartbeat = (StreamsGroupHeartbeatResponseData)
                     AbstractResponse.parseResponse(response, request).data();
             for (Cut cut : cuts) {
