@@ -41,8 +41,8 @@
         <test.long.jit.args>${test.jit.args}</test.long.jit.args>
         <!-- The JVM would warn that the agent of the fuzzer limits class data sharing. -->
         <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -XX:-PrintWarnings -Dtest.fork=${surefire.forkNumber}</test.unit.args>
-        <!-- Long integration tests mostly wait, so they use more JVMs. FreePorts has ranges for up to four. -->
-        <test.long.forks>3</test.long.forks>
+        <!-- Long integration tests mostly wait, so they use more JVMs; see CpuSlots. FreePorts has four ranges. -->
+        <test.long.forks>4</test.long.forks>
         <!-- For each method of a unit test, each method of an integration test, and each JVM. -->
         <test.timeout>5m</test.timeout>
         <test.integration.timeout>15m</test.integration.timeout>
@@ -438,7 +438,7 @@
                     <version>3.5.4</version>
                     <configuration>
                         <forkCount>${test.forks}</forkCount>
-                        <argLine>${test.jvm.args} ${test.jit.args}</argLine>
+                        <argLine>${test.jvm.args} -XX:+UseSerialGC ${test.jit.args}</argLine>
                         <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
                         <trimStackTrace>false</trimStackTrace>
                         <enableOutErrElements>false</enableOutErrElements>

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a proxy with each store while it reports a plain consumer that has stopped. */
 @Tag("long")
+@Tag("light")
 class ProblemsAfterRestartIT {
 
     private static final String TOPIC = "relearn.orders";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sidecars and a viewer with a {@code kafka} store. */
 @Tag("long")
+@Tag("light")
 class SidecarsIT {
 
     private static final String SHOP = "sidecars-shop";

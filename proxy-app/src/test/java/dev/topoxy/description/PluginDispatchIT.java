@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a proxy with a plugin jar in the plugins directory. The plugin takes five seconds for a push. */
 @Tag("long")
+@Tag("light")
 class PluginDispatchIT {
 
     /** Longer than the five seconds of the plugin, and twice the session timeout. */

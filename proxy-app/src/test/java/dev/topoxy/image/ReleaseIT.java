@@ -32,6 +32,7 @@ import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * in the environment and the name of the configuration file are not ASCII.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class ReleaseIT {
 
     private static final String USER = "topoxy";

@@ -15,7 +15,7 @@ public final class TestClassCleanup implements LauncherSessionListener, TestExec
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
-        session.getLauncher().registerTestExecutionListeners(this);
+        session.getLauncher().registerTestExecutionListeners(new CpuSlots(), this);
     }
 
     @Override
