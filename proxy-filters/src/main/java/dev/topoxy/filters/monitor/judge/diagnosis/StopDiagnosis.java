@@ -25,12 +25,23 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
         return switch (evidence.state()) {
             case CUT_OFF -> evidence.isRestartOver() ? evidence.brokerWait().map(this::cutOff) : Optional.empty();
             case HANGING -> Optional.of(hang());
-            case STOPPED -> stop();
+            case STOPPED -> wouldHideOlderRecords() ? Optional.empty() : stop();
             // A declared pause is listed with the ignored problems.
             case BETWEEN_RUNS ->
                 application.norm().maxStopped().isPresent() && evidence.isRestartOver() ? stop() : Optional.empty();
             case RUNNING, FINISHED, OFFSETS_ONLY, UNKNOWN -> Optional.empty();
         };
+    }
+
+    /** A stop within its declared limit is ignored. If the runs of a job keep failing, {@link WaitingDiagnosis} must tell. */
+    private boolean wouldHideOlderRecords() {
+        Duration away = Duration.between(evidence.goneSince(), application.time());
+        Duration ageAtStop = offsets.age().orElse(Duration.ZERO).minus(away);
+        return application
+                .norm()
+                .maxStopped()
+                .filter(max -> away.compareTo(max) <= 0 && ageAtStop.compareTo(max) > 0)
+                .isPresent();
     }
 
     /** {@link BrokerDiagnosis} replaces this problem if it knows what is wrong with the broker. */

@@ -326,6 +326,23 @@ class NormalRhythmsTest {
     }
 
     @Test
+    void runs_that_process_nothing_do_not_renew_a_declared_pause() {
+        declare(Optional.empty(), Optional.of(Duration.ofMinutes(15)));
+        world.input(1);
+        runJob(1, MINUTE, 0);
+        for (int run = 0; run < 2; run++) {
+            world.run(12 * MINUTE);
+            SimulatedConsumer failing = world.start(0, 1);
+            failing.speed = 0;
+            world.run(10);
+            failing.stop();
+        }
+        world.run(3 * MINUTE);
+
+        world.run(5 * MINUTE, () -> assertThat(kinds()).containsExactly(Kind.NO_PROGRESS));
+    }
+
+    @Test
     void a_stop_is_ignored_for_the_declared_time() {
         declare(Optional.empty(), Optional.of(Duration.ofMinutes(30)));
         world.input(1);
