@@ -149,8 +149,12 @@ final class ApplicationAssessment {
                 offsets.lastCommit().isEmpty() && offsets.age().isPresent()
                         ? offsets.age().map(application.time()::minus)
                         : Stall.of(application).map(Stall::since);
+        // An offset also looks new when another proxy takes over its partition, and a client may repeat its commit.
+        boolean hasAdvanced =
+                offsets.lastProgress().filter(latestStart::isBefore).isPresent()
+                        && offsets.lastCommit().filter(latestStart::isBefore).isPresent();
         return waitingSince.filter(since -> !since.isAfter(latestStart)).isPresent()
-                && offsets.lastProgress().filter(latestStart::isBefore).isEmpty()
+                && !hasAdvanced
                 && lastRun.filter(run -> run.start().isAfter(latestStart)).isEmpty();
     }
 
