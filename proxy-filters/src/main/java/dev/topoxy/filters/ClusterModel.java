@@ -1,10 +1,7 @@
 package dev.topoxy.filters;
 
-import dev.topoxy.core.address.Broker;
-import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ForwardingFeature;
 import dev.topoxy.core.filter.ObserverGuard;
 import dev.topoxy.filters.coordinator.Coordinator;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
@@ -25,7 +22,7 @@ import java.util.function.Consumer;
  * Joins the {@link Coordinator} of a cluster and its optional {@link Monitor} into one feature for the relay, and one view
  * for readers. One thread configures and closes the model, while others use it.
  */
-public final class ClusterModel implements Feature, AutoCloseable {
+public final class ClusterModel implements ForwardingFeature, AutoCloseable {
 
     /** A monitor may be turned off because it hangs, so a reload only waits this long for its last checkpoint. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -103,28 +100,8 @@ public final class ClusterModel implements Feature, AutoCloseable {
     }
 
     @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return features.filters(connection);
-    }
-
-    @Override
-    public List<Observer> observers(ClientConnection connection) {
-        return features.observers(connection);
-    }
-
-    @Override
-    public void clusterIdReported(String clusterId) {
-        features.clusterIdReported(clusterId);
-    }
-
-    @Override
-    public void connectFailed(Broker broker, String reason) {
-        features.connectFailed(broker, reason);
-    }
-
-    @Override
-    public void relayStalled(Duration length) {
-        features.relayStalled(length);
+    public Feature delegate() {
+        return features;
     }
 
     /** Returns the applications that readers may see, or empty for a plain relay. */

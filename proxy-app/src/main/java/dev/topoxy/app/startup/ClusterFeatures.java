@@ -8,12 +8,9 @@ import dev.topoxy.app.metrics.GroupCatalogMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RelayMetrics;
 import dev.topoxy.app.metrics.Samples;
-import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.event.RelayListener;
-import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ForwardingFeature;
 import dev.topoxy.core.server.ClusterSettings;
 import dev.topoxy.filters.ClusterModel;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
@@ -43,31 +40,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             boolean repairs,
             boolean monitors,
             Optional<Duration> interval)
-            implements Feature {
+            implements ForwardingFeature {
 
         @Override
-        public List<Filter<?, ?>> filters(ClientConnection connection) {
-            return cluster.model.filters(connection);
-        }
-
-        @Override
-        public List<Observer> observers(ClientConnection connection) {
-            return cluster.model.observers(connection);
-        }
-
-        @Override
-        public void clusterIdReported(String clusterId) {
-            cluster.model.clusterIdReported(clusterId);
-        }
-
-        @Override
-        public void connectFailed(Broker broker, String reason) {
-            cluster.model.connectFailed(broker, reason);
-        }
-
-        @Override
-        public void relayStalled(Duration length) {
-            cluster.model.relayStalled(length);
+        public Feature delegate() {
+            return cluster.model;
         }
     }
 

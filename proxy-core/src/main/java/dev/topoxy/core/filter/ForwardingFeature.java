@@ -1,0 +1,37 @@
+package dev.topoxy.core.filter;
+
+import dev.topoxy.core.address.Broker;
+import java.time.Duration;
+import java.util.List;
+
+/** A feature that passes all calls on to another one. */
+public interface ForwardingFeature extends Feature {
+
+    /** Returns the feature that gets the next call. */
+    Feature delegate();
+
+    @Override
+    default List<Filter<?, ?>> filters(ClientConnection connection) {
+        return delegate().filters(connection);
+    }
+
+    @Override
+    default List<Observer> observers(ClientConnection connection) {
+        return delegate().observers(connection);
+    }
+
+    @Override
+    default void clusterIdReported(String clusterId) {
+        delegate().clusterIdReported(clusterId);
+    }
+
+    @Override
+    default void connectFailed(Broker broker, String reason) {
+        delegate().connectFailed(broker, reason);
+    }
+
+    @Override
+    default void relayStalled(Duration length) {
+        delegate().relayStalled(length);
+    }
+}
