@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -249,6 +250,17 @@ public final class BoundedMap<K, V> {
                     evictionGroup.members.remove(member);
                 }
             }
+        }
+    }
+
+    /** Removes the least recently used entry if its value matches. Returns whether it has. */
+    public boolean removeEldestIf(Predicate<V> condition) {
+        synchronized (evictionGroup) {
+            boolean matches = !entries.isEmpty() && condition.test(eldest().value);
+            if (matches) {
+                removeEldest();
+            }
+            return matches;
         }
     }
 

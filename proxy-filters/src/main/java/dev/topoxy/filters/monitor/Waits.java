@@ -34,9 +34,8 @@ final class Waits implements WaitSource {
         activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);
         // These only go with the summaries that the traffic of a group causes anyway.
-        waitsElsewhere = fleet.share("waits", GroupWaits.class, new Shared.Source<>(Set::of, activity::waits));
-        obstaclesElsewhere =
-                fleet.share("obstacles", Obstacles.class, new Shared.Source<>(Set::of, brokers::obstacles));
+        waitsElsewhere = fleet.share("waits", GroupWaits.class, new Shared.Source<>(activity::waits));
+        obstaclesElsewhere = fleet.share("obstacles", Obstacles.class, new Shared.Source<>(brokers::obstacles));
     }
 
     Feature observers() {

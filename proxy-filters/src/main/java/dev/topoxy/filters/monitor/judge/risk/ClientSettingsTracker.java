@@ -62,12 +62,8 @@ public final class ClientSettingsTracker implements Feature {
         here = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
         restores = new BoundedMap<>(share, RESTORE_PAUSE, clock::nanoTime);
         elsewhere = fleet.share(
-                "clients",
-                ClientSettings.class,
-                new Shared.Source<>(
-                        () -> traffic.groupIds(
-                                id -> fleet.groups().membership(id).isPresent()),
-                        id -> Optional.ofNullable(here.get(id))));
+                "clients", ClientSettings.class, new Shared.Source<>(id -> Optional.ofNullable(here.get(id))));
+
         // Clients repeat all else after a restart, but create a topic only once.
         checkpoints.register(
                 "changelogs",

@@ -50,8 +50,8 @@ final class SidecarFacts {
         this.facts = facts;
         started = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
         here = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
-        elsewhere = fleet.share(
-                "risk-facts", Offer.class, new Shared.Source<>(Set::of, id -> Optional.ofNullable(here.get(id))));
+        elsewhere =
+                fleet.share("risk-facts", Offer.class, new Shared.Source<>(id -> Optional.ofNullable(here.get(id))));
     }
 
     /** Returns whether other sidecars have had no time yet to send their answers. */

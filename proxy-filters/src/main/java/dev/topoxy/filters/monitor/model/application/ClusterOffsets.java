@@ -65,7 +65,10 @@ public final class ClusterOffsets {
 
         this.recall = new GroupRecall(tracker, fleet, mode, share, clock);
         this.maxPartitions = (int) Math.min(Integer.MAX_VALUE, share.capacity() / SHARE_BYTES_PER_PARTITION);
-        shared = fleet.share("offset-facts", GroupFacts.class, new Shared.Source<>(tracker::groupIds, tracker::find));
+        shared = fleet.share(
+                "offset-facts",
+                GroupFacts.class,
+                new Shared.Source<>(tracker::groupIds, tracker::hasOffsets, tracker::find));
         sharedByOlder = fleet.shareWithOlder(
                 "offsets",
                 GroupOffsets.class,

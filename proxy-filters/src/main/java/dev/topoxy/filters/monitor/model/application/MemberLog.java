@@ -61,8 +61,7 @@ public final class MemberLog {
         this.groups = new BoundedMap<>(groupsShare.part(HeapPart.RESTARTS), KEPT, clock::nanoTime);
         this.fleet = fleet;
         this.clock = clock;
-        this.elsewhere =
-                fleet.share("turnover", Section.class, new Shared.Source<>(fleet.groups()::groupIds, this::section));
+        this.elsewhere = fleet.share("turnover", Section.class, new Shared.Source<>(this::section));
         fleet.groups().subscribe(this::record);
     }
 

@@ -7,7 +7,6 @@ import dev.topoxy.filters.monitor.share.fleet.Shared;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /** Tells other proxies, such as a viewer, why the description of a running application was rejected. Thread-safe. */
@@ -21,11 +20,9 @@ final class RejectedPushes {
         elsewhere = fleet.share(
                 "rejectedPush",
                 Rejected.class,
-                new Shared.Source<>(
-                        List::of,
-                        groupId -> groups.view(groupId)
-                                .filter(group -> group.members() > 0)
-                                .flatMap(group -> rejected(group, clock))));
+                new Shared.Source<>(groupId -> groups.view(groupId)
+                        .filter(group -> group.members() > 0)
+                        .flatMap(group -> rejected(group, clock))));
     }
 
     private static Optional<Rejected> rejected(GroupView group, InstantSource clock) {

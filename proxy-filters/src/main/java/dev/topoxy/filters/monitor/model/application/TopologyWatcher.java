@@ -96,14 +96,7 @@ public final class TopologyWatcher implements RunningTopologies {
         this.clock = clock;
         this.runs = new BoundedMap<>(share);
         this.rejections = new RejectedPushes(fleet, streams, clock);
-        this.elsewhere = fleet.share(
-                "topology", SeenTopology.class, new Shared.Source<>(() -> List.copyOf(idsHere()), this::here));
-    }
-
-    private Set<String> idsHere() {
-        Set<String> ids = new HashSet<>(registry.groupIds());
-        withOffsets.get().stream().filter(id -> !topicsRead(id).isEmpty()).forEach(ids::add);
-        return ids;
+        this.elsewhere = fleet.share("topology", SeenTopology.class, new Shared.Source<>(this::here));
     }
 
     /** Replaces the applications that are only known from the brokers, and the metrics of clients. */
@@ -143,8 +136,7 @@ public final class TopologyWatcher implements RunningTopologies {
     /** Returns the ids of the groups whose clients use or have used any proxy, including plain consumers, and discovered ones. */
     @Override
     public Set<String> groupIds() {
-        Set<String> ids = idsHere();
-        ids.addAll(withOffsets.get());
+        Set<String> ids = new HashSet<>(withOffsets.get());
         ids.addAll(fleet.groupIds());
         streams.view().forEach(view -> ids.add(view.groupId()));
         ids.addAll(discovered.ids());

@@ -9,7 +9,6 @@ import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Shared;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The traffic of applications, as this proxy and the others of its fleet have seen it. Thread-safe; does not block. */
@@ -35,12 +34,9 @@ public interface TrafficSource {
 
     /** Shares what this proxy sees with a fleet, and returns what all of them see. */
     static TrafficSource sharing(Traffic traffic, Fleet fleet) {
-        Supplier<List<String>> groupIds = () ->
-                traffic.groupIds(groupId -> fleet.groups().membership(groupId).isPresent());
-        Shared<TopicUse> topics =
-                fleet.share("topics", TopicUse.class, new Shared.Source<>(groupIds, traffic::topicUse));
-        Shared<GroupErrors> errors =
-                fleet.share("errors", GroupErrors.class, new Shared.Source<>(groupIds, traffic::errors));
+        Shared<TopicUse> topics = fleet.share(
+                "topics", TopicUse.class, new Shared.Source<>(traffic::groupIds, traffic::isActive, traffic::topicUse));
+        Shared<GroupErrors> errors = fleet.share("errors", GroupErrors.class, new Shared.Source<>(traffic::errors));
         return new TrafficSource() {
             @Override
             public TopicUse topicUse(String groupId) {

@@ -46,7 +46,8 @@ public final class ChangelogReaders implements Feature {
         HeapShare part = share.part(HeapPart.TRAFFIC).part(HeapPart.RESTORES);
         groups = new BoundedMap<>(part);
         beforeRestart = new BoundedMap<>(part, GroupReaders.RETENTION, clock::nanoTime);
-        elsewhere = fleet.share("restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::here));
+        elsewhere = fleet.share(
+                "restores", GroupReaders.class, new Shared.Source<>(this::groupIds, this::isLoading, this::here));
         checkpoints.register(
                 "restores",
                 GroupReaders.class,
@@ -108,11 +109,13 @@ public final class ChangelogReaders implements Feature {
 
     /** Returns the groups that have not finished loading a global table at this proxy. They may have no member yet. */
     public List<String> groupIds() {
-        return groups.keys().stream()
-                .filter(id -> here(id).stream()
-                        .flatMap(known -> known.readers().stream())
-                        .anyMatch(reader -> reader.owner().isGlobal()))
-                .toList();
+        return groups.keys().stream().filter(this::isLoading).toList();
+    }
+
+    private boolean isLoading(String groupId) {
+        return here(groupId).stream()
+                .flatMap(known -> known.readers().stream())
+                .anyMatch(reader -> reader.owner().isGlobal());
     }
 
     private Optional<GroupReaders> here(String groupId) {

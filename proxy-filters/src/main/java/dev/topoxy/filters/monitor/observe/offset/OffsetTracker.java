@@ -75,9 +75,11 @@ public final class OffsetTracker {
 
     /** Returns the groups with offsets. */
     public List<String> groupIds() {
-        return groups.keys().stream()
-                .filter(id -> read(id, group -> !group.isEmpty()).orElse(false))
-                .toList();
+        return groups.keys().stream().filter(this::hasOffsets).toList();
+    }
+
+    public boolean hasOffsets(String groupId) {
+        return read(groupId, group -> !group.isEmpty()).orElse(false);
     }
 
     /** Returns the topics in which a group has committed offsets. */

@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -211,13 +210,19 @@ public final class Traffic implements Feature {
         return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
     }
 
-    /** Returns the groups whose clients have just used this proxy, and those of the others that the filter accepts. */
-    public List<String> groupIds(Predicate<String> filter) {
-        long recently = clock.millis() - RECENTLY.toMillis();
+    /** Returns the groups whose clients have just used this proxy. */
+    public List<String> groupIds() {
         return store.groups().stream()
-                .filter(entry -> entry.getValue().lastActive() > recently || filter.test(entry.getKey()))
                 .map(Map.Entry::getKey)
+                .filter(this::isActive)
                 .toList();
+    }
+
+    /** Returns whether clients of a group have just used this proxy. */
+    public boolean isActive(String groupId) {
+        return lastActive(groupId)
+                .filter(clock.instant().minus(RECENTLY)::isBefore)
+                .isPresent();
     }
 
     /** Returns when a client of an application last got a response through this proxy. */

@@ -114,11 +114,8 @@ final class Timelines {
     synchronized void record(Application application, List<TimelineEvent> others, Duration unsettled) {
         Instant now = application.time();
         Entry next = find(application.name()).orElse(Entry.NEW).after(application, others, now.minus(unsettled));
-        if (!put(application.name(), next)) {
-            entries.entries().stream()
-                    .filter(other -> other.getValue().readUntil().plus(IDLE).isBefore(now))
-                    .findFirst()
-                    .ifPresent(idle -> entries.remove(idle.getKey()));
+        if (!put(application.name(), next)
+                && entries.removeEldestIf(other -> other.readUntil().plus(IDLE).isBefore(now))) {
             put(application.name(), next);
         }
     }

@@ -79,7 +79,7 @@ public final class Fleet {
         summaries = new Summaries(this.share, nanoTime);
         lastReceivedNanos = longAgo();
         lastIgnoredNanos = longAgo();
-        pauses = share("pause", Pause.class, new Shared.Source<>(Set::of, this::pauseHere));
+        pauses = share("pause", Pause.class, new Shared.Source<>(this::pauseHere));
     }
 
     /**

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +37,7 @@ final class Sections {
 
     <T extends Record> void registerReplaced(
             String name, Class<T> type, String successor, Function<String, Optional<T>> snapshot) {
-        register(name, new Section(type, new Shared.Source<>(List::of, snapshot), Optional.of(successor)));
+        register(name, new Section(type, new Shared.Source<>(snapshot), Optional.of(successor)));
     }
 
     private void register(String name, Section section) {
@@ -58,13 +57,11 @@ final class Sections {
         return ids;
     }
 
-    /** Returns whether a feature lists the group and has a snapshot of it. */
+    /** Returns whether a feature lists the group. */
     boolean hasGroup(String groupId) {
         return sections.values().stream()
-                .filter(section -> section.successor().isEmpty())
                 .map(Section::source)
-                .anyMatch(source -> source.snapshot().apply(groupId).isPresent()
-                        && source.groupIds().get().contains(groupId));
+                .anyMatch(source -> source.lists().test(groupId));
     }
 
     /** Returns this proxy's snapshots of a group by the names of their sections. */

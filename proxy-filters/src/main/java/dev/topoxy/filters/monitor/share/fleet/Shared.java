@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -19,9 +20,19 @@ public final class Shared<T extends Record> {
      * What this proxy itself knows. Any thread may call the functions, which must not block.
      *
      * @param groupIds returns the groups that may have a snapshot
+     * @param lists returns whether a group is among them, without the cost of listing all
      * @param snapshot returns the snapshot of a group, without what other proxies have sent
      */
-    public record Source<T>(Supplier<? extends Collection<String>> groupIds, Function<String, Optional<T>> snapshot) {}
+    public record Source<T>(
+            Supplier<? extends Collection<String>> groupIds,
+            Predicate<String> lists,
+            Function<String, Optional<T>> snapshot) {
+
+        /** Creates a source whose snapshots only go with the summaries that the members or other sources cause. */
+        public Source(Function<String, Optional<T>> snapshot) {
+            this(List::of, groupId -> false, snapshot);
+        }
+    }
 
     /**
      * The last snapshot of one other proxy.

@@ -70,19 +70,12 @@ final class Summaries {
             summaries.remove(source);
             return true;
         }
-        if (tryPut(source, summary)) {
-            return true;
-        }
-        for (Map.Entry<Source, Summary> eldest : summaries.entries()) {
-            if (!isOld.test(eldest.getValue())) {
-                break;
-            }
-            summaries.remove(eldest.getKey());
-            if (tryPut(source, summary)) {
-                return true;
+        while (!tryPut(source, summary)) {
+            if (!summaries.removeEldestIf(isOld)) {
+                return false;
             }
         }
-        return false;
+        return true;
     }
 
     private boolean tryPut(Source source, Summary summary) {

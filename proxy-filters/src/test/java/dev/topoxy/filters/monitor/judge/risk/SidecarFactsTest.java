@@ -46,7 +46,7 @@ class SidecarFactsTest {
             fleet.share(
                     "client",
                     Client.class,
-                    new Shared.Source<>(() -> Set.of("shop"), any -> Optional.of(new Client())));
+                    new Shared.Source<>(() -> Set.of("shop"), "shop"::equals, any -> Optional.of(new Client())));
             sidecars.add(new Sidecar(
                     new RiskChecks(
                             "main",

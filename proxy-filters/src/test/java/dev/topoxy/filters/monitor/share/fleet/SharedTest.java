@@ -43,7 +43,8 @@ class SharedTest {
             shared = fleet.share(
                     "commit",
                     Commit.class,
-                    new Shared.Source<>(commits::keySet, group -> Optional.ofNullable(commits.get(group))));
+                    new Shared.Source<>(
+                            commits::keySet, commits::containsKey, group -> Optional.ofNullable(commits.get(group))));
         }
 
         private Proxy commit(String group, long offset) {
@@ -123,8 +124,7 @@ class SharedTest {
     @Test
     void unknown_sections_are_skipped() throws IOException {
         record Later(String text) {}
-        sidecar.fleet.share(
-                "a later one", Later.class, new Shared.Source<>(Set::of, any -> Optional.of(new Later("x"))));
+        sidecar.fleet.share("a later one", Later.class, new Shared.Source<>(any -> Optional.of(new Later("x"))));
         sidecar.commit("shop", 1).sendTo(viewer);
 
         assertThat(viewer.shared.all("shop")).hasSize(1);
@@ -132,8 +132,7 @@ class SharedTest {
 
     @Test
     void a_group_only_counts_as_local_if_a_feature_lists_it() {
-        sidecar.fleet.share(
-                "notes", Commit.class, new Shared.Source<>(Set::of, any -> Optional.of(new Commit(1, START))));
+        sidecar.fleet.share("notes", Commit.class, new Shared.Source<>(any -> Optional.of(new Commit(1, START))));
         sidecar.commit("shop", 1);
 
         assertThat(sidecar.fleet.hasClientsHere("shop")).isTrue();
