@@ -14,7 +14,6 @@ import dev.topoxy.filters.monitor.model.application.ClusterOffsets;
 import dev.topoxy.filters.monitor.report.timeline.TimelineRecorder;
 import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
-import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -53,8 +52,7 @@ final class Diagnostician {
     /** Empty if nobody can look at the risks, so that the brokers are not asked. */
     private final Optional<RiskChecks> risks;
 
-    /** A store may take seconds, which must not delay the diagnosis. */
-    private final TaskQueue versionUpdates;
+    private final DescriptionUpdates descriptions;
 
     Diagnostician(
             String cluster,
@@ -77,7 +75,7 @@ final class Diagnostician {
         startedAt = clock.instant();
         health = new DiagnosisHealth(cluster, runner.clock()::nanoTime);
         verdicts = new Verdicts(verdictsShare, health);
-        versionUpdates = runner.newQueue("versions-" + cluster);
+        descriptions = new DescriptionUpdates(runner.newQueue("versions-" + cluster));
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
@@ -117,14 +115,16 @@ final class Diagnostician {
 
     /** Replaces the verdicts on all applications. Called once per {@link Application#INTERVAL}. */
     void diagnoseAll() {
+        Set<String> known = names();
+        descriptions.start(snapshots.sources(), known);
+        checkpoints.restore(known);
+        checkpoints.betweenRestores(this::replaceVerdicts);
+    }
+
+    private void replaceVerdicts() {
         ApplicationSources sources = snapshots.sources();
-        if (versionUpdates.isIdle() && sources.versions().needsUpdate()) {
-            versionUpdates.execute(sources.versions()::update);
-        }
         // Taken first and published last, so that a list is never called complete before it is.
         Verdicts.Overview overview = snapshots.overview();
-        checkpoints.restore(snapshots.observedNames());
-
         offsets.recall(checkpoints, snapshots::observedNames);
         Set<String> names = names();
         Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);

@@ -214,6 +214,7 @@ class ApplicationsTest {
             throw new IllegalStateException("broken");
         });
         join("a");
+        Heartbeats.leave(groups, SHOP, "a");
 
         List<String> reasons = new ArrayList<>();
         diagnoseFor(120, () -> {
@@ -231,6 +232,7 @@ class ApplicationsTest {
         Applications applications = applications(groups);
         assertThat(verdictsShare.tryAcquire(verdictsShare.capacity())).isTrue();
         join("a");
+        Heartbeats.leave(groups, SHOP, "a");
 
         diagnoseFor(120, model::diagnose);
 

@@ -42,7 +42,7 @@ class ClusterModelTest {
         join(model, group);
     }
 
-    private static void join(ClusterModel model, String group) {
+    static void join(ClusterModel model, String group) {
         new ScriptedConnection(StubBroker.kafka43(), model)
                 .relay(
                         new JoinGroupRequestData()

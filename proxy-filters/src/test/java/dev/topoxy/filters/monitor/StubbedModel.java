@@ -24,6 +24,7 @@ import dev.topoxy.filters.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.filters.monitor.share.fleet.Fleet;
 import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.testkit.Clocks;
 import dev.topoxy.filters.testkit.Fleets;
 import dev.topoxy.filters.testkit.Offsets;
@@ -42,6 +43,7 @@ public final class StubbedModel {
 
     private StreamsGroups streams;
     private final ModelClock clock;
+    private TaskRunner runner;
     private Fleet fleet;
     private Mode mode = Mode.GATEWAY;
     private LiveMetrics metrics = LiveMetrics.NONE;
@@ -68,6 +70,7 @@ public final class StubbedModel {
             }
         });
         this.clock = clock;
+        runner = Clocks.inline(clock);
         fleet = Fleets.of(registry);
     }
 
@@ -78,6 +81,11 @@ public final class StubbedModel {
 
     public StubbedModel fleet(Fleet value) {
         fleet = value;
+        return this;
+    }
+
+    StubbedModel runner(TaskRunner value) {
+        runner = value;
         return this;
     }
 
@@ -181,7 +189,7 @@ public final class StubbedModel {
                     parts.groupsShare,
                     parts.telemetryShare,
                     parts.clock);
-            var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, Clocks.inline(parts.clock));
+            var checkpoints = new Checkpoints(parts.fleet, parts.mode, parts.groupsShare, parts.runner);
             checkpoints.storeIn(parts.history.flatMap(TopologyHistory::checkpoints));
             diagnostician = new Diagnostician(
                     "main",
@@ -190,7 +198,8 @@ public final class StubbedModel {
                     checkpoints,
                     parts.groupsShare,
                     parts.verdictsShare,
-                    Clocks.inline(parts.clock));
+                    parts.runner);
+            diagnostician.timelines().storeIn(parts.history.flatMap(TopologyHistory::timelines));
             applications = diagnostician.newView();
         }
 

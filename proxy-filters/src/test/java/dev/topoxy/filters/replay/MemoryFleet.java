@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The topic through which proxies share their summaries, with the delays and outages of the real one. */
-final class MemoryFleet {
+public final class MemoryFleet {
 
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final int POLLS_PER_CONFIRMATION = 5;
@@ -40,7 +40,7 @@ final class MemoryFleet {
     }
 
     /** Creates a topic on a broker that never fails. */
-    MemoryFleet() {
+    public MemoryFleet() {
         this(new SplittableRandom(0), () -> 1, 1);
     }
 
@@ -61,7 +61,7 @@ final class MemoryFleet {
     }
 
     /** Returns the way of one process to the topic. It ends with the process. */
-    FleetTransport.Connector connectorOf(VirtualProcess process) {
+    public FleetTransport.Connector connectorOf(VirtualProcess process) {
         return (forSidecars, interval, receiver) -> {
             // Only a reader that starts with an interest in all groups gets each message at once.
             Duration fetchWait = receiver.interest().isAll() ? Duration.ZERO : FleetTopic.fetchWait(interval);

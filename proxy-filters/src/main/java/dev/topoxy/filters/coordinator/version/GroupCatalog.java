@@ -248,6 +248,14 @@ public final class GroupCatalog {
                 .or(() -> seenNames(id));
     }
 
+    /** Like {@link #names}, but only uses a description that has been read before. Does not block. */
+    public Optional<UsedNames> cachedNames(String id) {
+        return summary(id)
+                .flatMap(known -> described(known).flatMap(current -> reader.cached(known, current)))
+                .map(summary -> UsedNames.of(id, summary))
+                .or(() -> seenNames(id));
+    }
+
     /** Like {@link #names}, but only returns what was seen on the wire. Does not block. */
     public Optional<UsedNames> seenNames(String id) {
         return topologyState(id)

@@ -1,8 +1,6 @@
 package dev.topoxy.filters.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.coordinator.version.NotAvailableException;
-import dev.topoxy.filters.coordinator.version.UsedNames;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import java.util.ArrayDeque;
@@ -13,7 +11,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.internals.Topic;
 
@@ -46,7 +43,7 @@ public final class Lineage {
 
     /**
      * Returns the applications that read the output of an application, directly or through others. Returns the nearest
-     * ones first, up to a limit. The first call may block while descriptions are read.
+     * ones first, up to a limit. Descriptions only count if the catalog has read them.
      */
     List<String> affectedBy(String application) {
         if (!isCollected) {
@@ -71,19 +68,13 @@ public final class Lineage {
     }
 
     private void collect(String application) {
-        try {
-            metrics.current(application)
-                    .ifPresent(reported ->
-                            reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
-            Optional<UsedNames> used =
-                    groups.allowsBackgroundReads() ? groups.names(application) : groups.seenNames(application);
-            used.ifPresent(names -> {
-                names.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
-                names.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
-            });
-        } catch (NotAvailableException e) {
-            // Without some of its topics, the application may be missing among those that are affected.
-        }
+        metrics.current(application)
+                .ifPresent(
+                        reported -> reported.flows().forEach(flow -> add(application, flow.direction(), flow.topic())));
+        groups.cachedNames(application).ifPresent(names -> {
+            names.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
+            names.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
+        });
     }
 
     private void add(String application, Direction direction, String topic) {

@@ -11,6 +11,7 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.monitor.share.fleet.SavedSummaries;
 import dev.topoxy.filters.support.FeatureLoggers;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +31,9 @@ public final class Checkpoints {
     /** A store that does not load must not keep a proxy from diagnosing. */
     private static final Duration WAIT_FOR_STORE = Duration.ofSeconds(20);
 
+    /** A diagnosis waits this long for a read that it has started, and the following ones do not wait for it at all. */
+    private static final Duration WAIT_FOR_READ = Duration.ofMillis(500);
+
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     private static final RateLimitedLog log =
@@ -45,6 +49,7 @@ public final class Checkpoints {
 
     private final CheckpointSections sections = new CheckpointSections();
     private final CheckpointWriter writer;
+    private final TaskQueue reads;
     private final Fleet fleet;
     private final Mode mode;
     private final ModelClock clock;
@@ -58,7 +63,7 @@ public final class Checkpoints {
 
     private volatile Optional<GroupRecords> store = Optional.empty();
     private volatile boolean hasRestoredAll;
-    private long retryNanos;
+    private volatile long retryNanos;
 
     public Checkpoints(Fleet fleet, Mode mode, HeapShare share, TaskRunner runner) {
         this.fleet = fleet;
@@ -68,6 +73,7 @@ public final class Checkpoints {
         retryNanos = startNanos;
         restored = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
         summarized = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
+        reads = runner.newQueue("checkpoint-reads");
         writer = new CheckpointWriter(sections, share, runner);
         register(
                 "summaries",
@@ -124,21 +130,40 @@ public final class Checkpoints {
     }
 
     /**
-     * Gives the features the checkpoints that they have not got yet. Blocks while it reads them.
+     * Gives the features the checkpoints that they have not got yet. If the store is slow, that goes on in the background.
      *
      * @param known the applications that this proxy knows by now
      */
     public void restore(Collection<String> known) {
         Optional<GroupRecords> loaded = store.filter(GroupRecords::isLoaded);
-        if (loaded.isEmpty() || hasRestoredAll || clock.nanoTime() - retryNanos < 0) {
+        if (loaded.isEmpty() || hasRestoredAll || clock.nanoTime() - retryNanos < 0 || !reads.isIdle()) {
             return;
         }
+        List<String> missing = known.stream()
+                .filter(name -> fleet.follows(name) && restored.use(name) == null)
+                .toList();
+        if (restoresAll() || !missing.isEmpty()) {
+            reads.executeAndWait(() -> read(missing, loaded.get()), WAIT_FOR_READ);
+        }
+    }
+
+    /** A sidecar leaves the checkpoints of other applications alone. */
+    private boolean restoresAll() {
+        return mode != Mode.SIDECAR || hasOwnStore();
+    }
+
+    /** Runs work during which no feature gets a checkpoint. */
+    public synchronized void betweenRestores(Runnable work) {
+        work.run();
+    }
+
+    private void read(List<String> missing, GroupRecords from) {
         try {
-            if (mode != Mode.SIDECAR || hasOwnStore()) {
-                loaded.get().readAll(bytes -> sections.read(bytes).ifPresent(this::restoreOnce));
+            if (restoresAll()) {
+                from.readAll(bytes -> sections.read(bytes).ifPresent(this::restoreOnce));
                 hasRestoredAll = true;
             } else {
-                restoreOwn(known, loaded.get());
+                restoreOwn(missing, from);
             }
         } catch (IOException | RuntimeException e) {
             retryNanos = clock.nanoTime() + RETRY.toNanos();
@@ -149,18 +174,16 @@ public final class Checkpoints {
         }
     }
 
-    private void restoreOwn(Collection<String> known, GroupRecords from) throws IOException {
-        for (String name : known) {
-            if (fleet.follows(name) && restored.use(name) == null) {
-                from.read(name)
-                        .flatMap(sections::read)
-                        .filter(found -> found.application().equals(name))
-                        .ifPresentOrElse(this::restoreOnce, () -> restored.tryPutQuietly(name, false));
-            }
+    private void restoreOwn(List<String> missing, GroupRecords from) throws IOException {
+        for (String name : missing) {
+            from.read(name)
+                    .flatMap(sections::read)
+                    .filter(found -> found.application().equals(name))
+                    .ifPresentOrElse(this::restoreOnce, () -> restored.tryPutQuietly(name, false));
         }
     }
 
-    private void restoreOnce(Checkpoint checkpoint) {
+    private synchronized void restoreOnce(Checkpoint checkpoint) {
         if (restored.get(checkpoint.application()) == null && restored.tryPutQuietly(checkpoint.application(), true)) {
             sections.restore(checkpoint);
             store.ifPresent(open -> writer.found(checkpoint, open.revision(checkpoint.application())));
@@ -191,6 +214,7 @@ public final class Checkpoints {
 
     /** Writes all checkpoints that have changed, as far as that is possible within a few seconds. */
     public void close(Collection<String> known) {
+        reads.close();
         store.filter(GroupRecords::isLoaded).ifPresent(open -> writer.writeAll(open, writable(known)));
         store = Optional.empty();
     }

@@ -168,6 +168,19 @@ class TimelineArchiveTest {
     }
 
     @Test
+    void a_problem_whose_text_alone_changes_is_not_stored_again() {
+        Proxy proxy = new Proxy();
+        Instant since = group.now;
+        for (int minutes = 1; minutes <= 10; minutes++) {
+            problems = List.of(Problem.of(Kind.NO_PROGRESS, "", "For " + minutes + " min", minutes + " wait.", since));
+            pass(60, proxy);
+        }
+
+        assertThat(store.writes).isOne();
+        assertThat(proxy.events()).extracting(event -> event.account().text()).containsExactly("10 wait.");
+    }
+
+    @Test
     void invented_groups_cannot_fill_the_store() {
         Proxy proxy = new Proxy();
         for (int i = 0; i < 600; i++) {
