@@ -63,7 +63,7 @@ class CutOffPageIT {
                 cluster.broker().kill9();
 
                 browser.await("document.querySelector('.shortage-banner')?.textContent.includes('is cut off')");
-                browser.await(STATUS + " === 'Status unknown'");
+                browser.await("document.querySelector('.diagnosis.calm')?.textContent.includes('status is unknown')");
                 browser.await("document.querySelectorAll('.partition .state').length === 2");
                 browser.screenshot(PageCases.PICTURES.resolve("cut-off.png"));
                 assertThat(browser.evaluate("document.querySelector('.figures').textContent")

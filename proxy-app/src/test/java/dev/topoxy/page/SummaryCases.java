@@ -125,8 +125,8 @@ abstract class SummaryCases extends PageCases {
         assertThat(rendered(
                         "components/diagnosis.js",
                         "Diagnosis",
-                        "{app: {status: 'unknown', whyUnknown: 'Cut off.', problems: []}}"))
-                .isEqualTo("Status unknownCut off.");
+                        "{app: {status: 'unknown', whyUnknown: 'Cut off. Wait.', problems: []}}"))
+                .isEqualTo("Cut offWait. The status is unknown.");
         assertQuiet();
     }
 

@@ -65,8 +65,10 @@ final class Explanation {
                 + details.map(known -> known.summary().statusText()).orElse("unknown, no client uses the proxy"));
         details.ifPresent(known -> {
             String whyUnknown = Objects.toString(known.summary().whyUnknown(), "");
-            text.lines.paragraph(INDENT, known.shortages().contains(whyUnknown) ? "" : whyUnknown);
-            known.shortages().forEach(shortage -> text.lines.paragraph("", shortage));
+            text.lines.paragraph(INDENT, whyUnknown);
+            known.shortages().stream()
+                    .filter(shortage -> !shortage.equals(whyUnknown))
+                    .forEach(shortage -> text.lines.paragraph("", shortage));
             text.problems(known.summary().problems());
             text.ignored(known.summary().ignoredProblems());
             rejection(known.descriptionRejected(), text.lines);

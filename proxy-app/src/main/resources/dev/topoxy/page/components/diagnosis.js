@@ -1,5 +1,5 @@
 import {html} from '../lib/preact.js';
-import {age, clock, problemTitle} from '../lib/format.js';
+import {age, clock, problemTitle, titleAndRest} from '../lib/format.js';
 import {placeOf} from '../lib/problems.js';
 import {href} from '../lib/router.js';
 import {Command} from './command.js';
@@ -83,7 +83,7 @@ function Ignored({app, now}) {
     </div>`;
 }
 
-function withoutProblem({status, whyUnknown, stopped, lag}) {
+function statusText({status, whyUnknown, stopped, lag}) {
   if (status === 'healthy' && stopped) {
     return ['Healthy', 'It is a job that pauses between its runs.'];
   }
@@ -93,15 +93,21 @@ function withoutProblem({status, whyUnknown, stopped, lag}) {
   if (stopped) {
     return ['Stopped', 'No instance is running.' + (lag === 0 ? ' No records wait.' : '')];
   }
-  return ['Status unknown', whyUnknown];
+  const [reason, rest] = titleAndRest(whyUnknown);
+  return [reason, `${rest} The status is unknown.`.trim()];
 }
 
 /** One line about the state of an application. */
 function Remark({label, state, title, text}) {
   return html`
     <section class="card diagnosis calm" aria-label=${label}>
-      <${Mark} state=${state} decorative /><h2>${title}</h2><p><${Sentence} text=${text} /></p>
+      <${Mark} state=${state} decorative /><h2><${Sentence} text=${title} /></h2><p><${Sentence} text=${text} /></p>
     </section>`;
+}
+
+function Status({app}) {
+  const [title, text] = statusText(app);
+  return html`<${Remark} label="Status" state=${app.status} title=${title} text=${text} />`;
 }
 
 export function RejectedDescription({app}) {
@@ -115,15 +121,13 @@ export function Diagnosis({app, cluster}) {
   const [leading, ...others] = app.problems;
   const now = Date.parse(app.time);
   if (leading === undefined) {
-    const [title, text] = withoutProblem(app);
     return html`
-      <${Remark} label="Status" state=${app.status} title=${title} text=${text} />
+      <${Status} app=${app} />
       ${app.ignoredProblems !== undefined && html`
         <section class="card diagnosis" aria-label="Ignored"><${Ignored} app=${app} now=${now} /></section>`}`;
   }
   return html`
-    ${app.status === 'unknown' && leading.severity !== 'info' && html`
-      <${Remark} label="Status" state="unknown" title="Status unknown" text=${app.whyUnknown} />`}
+    ${app.status === 'unknown' && html`<${Status} app=${app} />`}
     <section class="card diagnosis" aria-label="Needs attention">
       <${Leading} problem=${leading} app=${app} cluster=${cluster} now=${now} />
       <${Others} title="Effects" problems=${others.filter(({effect}) => effect)} app=${app} now=${now} />

@@ -131,3 +131,9 @@ export function listing(names, most = 3) {
   const shown = names.length > most + 1 ? [...names.slice(0, most), names.length - most + ' more'] : names;
   return shown.length < 2 ? shown.join('') : shown.slice(0, -1).join(', ') + ' and ' + shown.at(-1);
 }
+
+/** Returns the first sentence of a text without its period, and the other sentences. */
+export function titleAndRest(text) {
+  const [first, ...rest] = text.split(/(?<=\.) /);
+  return [first.replace(/\.$/, ''), rest.join(' ')];
+}

@@ -1,5 +1,5 @@
 import {html, useState} from '../lib/preact.js';
-import {age, amount, clock, duration, listing, plural, problemTitle, waited} from '../lib/format.js';
+import {age, amount, clock, duration, listing, plural, problemTitle, titleAndRest, waited} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href, setParams} from '../lib/router.js';
 import {useShortcut} from '../lib/shortcuts.js';
@@ -85,7 +85,7 @@ function Problem({cluster, app, alike, now}) {
       <a class="application" href=${href({cluster, application: app.application})}><${Name} of=${app.application} /></a>
       <p>
         <b><${Sentence} text=${problemTitle(first, app)} /></b>
-        <${Sentence} text=${alike.length === 0 ? text : `Also in ${listing(alike)}. ${summary}`} />
+        <span><${Sentence} text=${alike.length === 0 ? text : `Also in ${listing(alike)}. ${summary}`} /></span>
       </p>
       <div class="also">
         ${others.slice(0, 2).map(problem => html`<span class="chip ${problem.effect ? '' : problem.severity}">
@@ -175,6 +175,11 @@ function RiskCount({risks = []}) {
       title=${readable(risks[0].title, 300)}>${plural(risks.length, 'risk')}</span>`;
 }
 
+/** An application that has stopped without harm is "unknown" only for programs. */
+function isInDoubt(app) {
+  return app.status === 'unknown' && !app.stopped;
+}
+
 function Row({cluster, app, cause, now}) {
   return html`
     <tr>
@@ -184,6 +189,7 @@ function Row({cluster, app, cause, now}) {
           <${Name} of=${app.application} />${app.kind === 'consumer' && html`<small>consumer</small>`}${
             app.discovered && html`<small title="Does not connect through Topoxy">discovered</small>`}${
             app.stopped && html`<small>stopped</small>`}<${RiskCount} risks=${app.risks} /></a>
+        ${isInDoubt(app) && html`<p class="reason"><${Sentence} text=${titleAndRest(app.whyUnknown)[0]} /></p>`}
       </th>
       <td class="trend"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />
@@ -242,7 +248,11 @@ function Empty({complete}) {
     </div>`;
 }
 
-function headline(need, total, healthy) {
+function headline(need, {total, counts: {healthy}, applications}) {
+  const inDoubt = applications.filter(isInDoubt).length;
+  if (need === 0 && inDoubt > 0) {
+    return `The status of ${plural(inDoubt, 'application')} is unknown`;
+  }
   if (need === 0) {
     return total === 1 && healthy === 1 ? 'The application is healthy' : 'No application needs attention';
   }
@@ -272,11 +282,11 @@ export function Overview({cluster, route, live}) {
   const now = Date.parse(data.time);
   const applications = data.applications.filter(app => filter === undefined || app.status === filter);
   const urgent = applications.filter(app => ['critical', 'warning', 'restoring'].includes(app.status) && app.problems.length > 0);
-  const {critical = 0, warning = 0, restoring = 0, healthy} = data.counts;
+  const {critical = 0, warning = 0, restoring = 0} = data.counts;
   return html`
     <${Main} class="page overview">
       <div class="summary">
-        <h1>${headline(critical + warning + restoring, data.total, healthy)}</h1>
+        <h1>${headline(critical + warning + restoring, data)}</h1>
         <div class="filters" role="group" aria-label="Filter">
           <button type="button" aria-pressed=${String(filter === undefined)}
               onClick=${() => setParams({filter: undefined})}>
