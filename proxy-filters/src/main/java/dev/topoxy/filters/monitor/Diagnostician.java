@@ -34,8 +34,7 @@ final class Diagnostician {
             "Topoxy's diagnosis of this application has failed, so what it shows may be out of date."
                     + " Look for an exception in Topoxy's log.";
 
-    private static final String AWAITED =
-            "Topoxy has just started, and is reading what it knew about this application.";
+    private static final String AWAITED = "Topoxy is reading what it knew about this application before it started.";
 
     private final Snapshots snapshots;
     private final Fleet fleet;

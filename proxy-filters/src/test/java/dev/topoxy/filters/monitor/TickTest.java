@@ -95,6 +95,10 @@ class TickTest {
         Heartbeats.leave(groups, "shop", "a");
 
         try {
+            time.advance(Duration.ofSeconds(30));
+            model.diagnose();
+            assertThat(model.applications().verdictOn("shop").whyUnknown().orElseThrow())
+                    .contains("is reading what it knew");
             for (int tick = 0; tick < 60; tick++) {
                 time.advance(Application.INTERVAL);
                 model.diagnose();

@@ -64,6 +64,8 @@ public final class Checkpoints {
     private volatile Optional<GroupRecords> store = Optional.empty();
     private volatile boolean hasRestoredAll;
     private volatile long retryNanos;
+    private volatile boolean hasReadFailed;
+    private long readNanos;
 
     public Checkpoints(Fleet fleet, Mode mode, HeapShare share, TaskRunner runner) {
         this.fleet = fleet;
@@ -143,6 +145,7 @@ public final class Checkpoints {
                 .filter(name -> fleet.follows(name) && restored.use(name) == null)
                 .toList();
         if (restoresAll() || !missing.isEmpty()) {
+            readNanos = clock.nanoTime();
             reads.executeAndWait(() -> read(missing, loaded.get()), WAIT_FOR_READ);
         }
     }
@@ -165,7 +168,9 @@ public final class Checkpoints {
             } else {
                 restoreOwn(missing, from);
             }
+            hasReadFailed = false;
         } catch (IOException | RuntimeException e) {
+            hasReadFailed = true;
             retryNanos = clock.nanoTime() + RETRY.toNanos();
             log.warn(
                     e.getClass().getName(),
@@ -192,7 +197,9 @@ public final class Checkpoints {
 
     /** Returns whether the checkpoint of an application is about to be restored, so that a verdict would be too early. */
     public boolean isAwaited(String application) {
-        return clock.nanoTime() - startNanos < WAIT_FOR_STORE.toNanos()
+        // An application may connect to its sidecar long after the start.
+        long waitingSince = reads.isIdle() || hasReadFailed ? startNanos : readNanos;
+        return clock.nanoTime() - waitingSince < WAIT_FOR_STORE.toNanos()
                 && hasStore()
                 && fleet.follows(application)
                 && !wasLookedFor(application);
