@@ -29,7 +29,7 @@ final class GroupProgress {
 
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
-    private Habits habits = new Habits();
+    private final Habits habits = new Habits();
     private JobSchedule schedule = JobSchedule.NONE;
 
     /** What waited before this proxy started, until the offsets of its partition are known. */
@@ -68,20 +68,6 @@ final class GroupProgress {
 
     GroupProgress(long now) {
         createdAt = now;
-    }
-
-    /** Returns a copy, which a reader can update without changing what the next diagnosis finds. */
-    synchronized GroupProgress copy() {
-        GroupProgress copy = new GroupProgress(createdAt);
-        copy.habits = habits.copy();
-        copy.schedule = schedule;
-        partitions.forEach((name, progress) -> copy.partitions.put(name, progress.copy()));
-        copy.stalledFrom = stalledFrom;
-        copy.stalledTo = stalledTo;
-        copy.resetAt = resetAt;
-
-        copy.committedBeforeStart = committedBeforeStart;
-        return copy;
     }
 
     synchronized int size() {

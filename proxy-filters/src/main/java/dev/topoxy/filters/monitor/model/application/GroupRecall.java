@@ -2,7 +2,6 @@ package dev.topoxy.filters.monitor.model.application;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.monitor.observe.offset.Arrivals.Arrival;
 import dev.topoxy.filters.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.filters.monitor.observe.offset.StoppedGroups.Candidate;
 import dev.topoxy.filters.monitor.observe.offset.StoppedGroups.Source;
@@ -12,7 +11,6 @@ import dev.topoxy.filters.monitor.share.fleet.Mode;
 import dev.topoxy.filters.support.ModelClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -65,18 +63,10 @@ final class GroupRecall {
 
     /** Gives the progress of a group what has become known about its past. */
     void complete(String group, GroupProgress progress) {
-        addPast(group, tracker.arrivals().take(group), progress);
-        restored.remove(group);
-    }
-
-    /** Like {@link #complete}, for a reader's copy of the progress. Changes nothing else. Thread-safe. */
-    void completeCopy(String group, GroupProgress progress) {
-        addPast(group, tracker.arrivals().peek(group), progress);
-    }
-
-    private void addPast(String group, List<Arrival> arrivals, GroupProgress progress) {
         unused(group).ifPresent(saved -> progress.restore(saved, tracker.now()));
-        progress.addPast(arrivals.stream().map(WaitingRecords::of).toList());
+        progress.addPast(
+                tracker.arrivals().take(group).stream().map(WaitingRecords::of).toList());
+        restored.remove(group);
     }
 
     /**

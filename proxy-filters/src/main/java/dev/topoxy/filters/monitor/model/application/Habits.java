@@ -26,15 +26,6 @@ final class Habits {
     private UsualDuration commitWaits = UsualDuration.UNKNOWN;
     private UsualDuration waitsWhileFetching = UsualDuration.UNKNOWN;
 
-    Habits copy() {
-        Habits copy = new Habits();
-        copy.delays.putAll(delays);
-        copy.transactions.putAll(transactions);
-        copy.commitWaits = commitWaits;
-        copy.waitsWhileFetching = waitsWhileFetching;
-        return copy;
-    }
-
     CommitRhythm rhythm() {
         return CommitRhythm.of(commitWaits, waitsWhileFetching);
     }

@@ -32,9 +32,11 @@ final class PartitionProgress {
         JUMPED
     }
 
-    private final OffsetCurve ends;
-    private final OffsetCurve positions;
-    private final OffsetCurve fetches;
+    /** The ends reach back to the oldest waiting record, and tell its age. */
+    private final OffsetCurve ends = new OffsetCurve(16);
+
+    private final OffsetCurve positions = new OffsetCurve(8);
+    private final OffsetCurve fetches = new OffsetCurve(4);
 
     private String memberId = "";
     private boolean isMemberGuessed;
@@ -81,40 +83,6 @@ final class PartitionProgress {
         TRANSACTION_OPEN,
         /** A transaction has included an offset, and no proxy has seen what became of it. */
         COMMIT_UNDECIDED
-    }
-
-    PartitionProgress() {
-        // The ends reach back to the oldest waiting record, and tell its age.
-        this(new OffsetCurve(16), new OffsetCurve(8), new OffsetCurve(4));
-    }
-
-    private PartitionProgress(OffsetCurve ends, OffsetCurve positions, OffsetCurve fetches) {
-        this.ends = ends;
-        this.positions = positions;
-        this.fetches = fetches;
-    }
-
-    PartitionProgress copy() {
-        PartitionProgress copy = new PartitionProgress(ends.copy(), positions.copy(), fetches.copy());
-        copy.memberId = memberId;
-        copy.isMemberGuessed = isMemberGuessed;
-        copy.readAt = readAt;
-        copy.processedTo = processedTo;
-        copy.offset = offset;
-        copy.seek = seek;
-        copy.lastStable = lastStable;
-        copy.firstEnd = firstEnd;
-        copy.firstOffset = firstOffset;
-        copy.lastMove = lastMove;
-        copy.movedAt = movedAt;
-        copy.advancedAt = advancedAt;
-        copy.changedElsewhereAt = changedElsewhereAt;
-        copy.since.putAll(since);
-        copy.lateTime = lateTime;
-        copy.endedTransaction = endedTransaction;
-        copy.memberAdvancedAt = memberAdvancedAt;
-
-        return copy;
     }
 
     /** Takes the member and the position from the latest facts, and returns how the group has moved. */

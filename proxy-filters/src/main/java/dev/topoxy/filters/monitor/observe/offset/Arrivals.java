@@ -37,11 +37,6 @@ public final class Arrivals {
         }
     }
 
-    /** Returns the answers that have arrived for a group. */
-    public List<Arrival> peek(String group) {
-        return Objects.requireNonNullElse(answers.get(group), List.of());
-    }
-
     /** Like {@link #peek}, but forgets them. */
     public List<Arrival> take(String group) {
         return remove(answers, group);

@@ -26,14 +26,6 @@ public final class OffsetCurve {
         offsets = new long[points];
     }
 
-    public OffsetCurve copy() {
-        OffsetCurve copy = new OffsetCurve(times.length);
-        System.arraycopy(times, 0, copy.times, 0, size);
-        System.arraycopy(offsets, 0, copy.offsets, 0, size);
-        copy.size = size;
-        return copy;
-    }
-
     /** Adds a point, unless it is older than the last one. A lower offset replaces all higher ones. */
     public void add(long time, long offset) {
         if (size > 0 && time < times[size - 1]) {
