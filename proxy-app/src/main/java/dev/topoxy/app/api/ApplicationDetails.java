@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Everything that is known about an application.
  *
  * @param notChecked the kinds of risks that may be missing from the summary
+ * @param learned sentences about what Topoxy has learned to be normal for it
  * @param storeNames all known state stores, also those whose size is not reported
  * @param whyNoResults why windows may emit nothing, although nothing is wrong
  * @param shortages reasons why the numbers may be incomplete, such as a bound on memory
@@ -39,6 +40,7 @@ public record ApplicationDetails(
         Instant time,
         @JsonUnwrapped ApplicationSummary summary,
         List<NotCheckedEntry> notChecked,
+        @JsonInclude(Include.NON_EMPTY) List<String> learned,
         List<TopicState> topics,
         @Nullable String descriptionRejected,
         @Nullable String descriptionMismatch,
@@ -67,6 +69,7 @@ public record ApplicationDetails(
                 time,
                 ApplicationSummary.of(cluster, verdict),
                 verdict.risks().notChecked().stream().map(NotCheckedEntry::of).toList(),
+                application.offsets().learned(),
                 TopicState.all(application, names),
                 cluster.groups().rejection(name).orElse(null),
                 cluster.groups().topologyState(name).mismatch().orElse(null),

@@ -77,6 +77,7 @@ final class Explanation {
             text.members(known.members());
             ActivityText.write(known, text.lines);
             text.lag(known);
+            text.learned(known.learned());
             text.streamTimes(known);
         });
         text.events();
@@ -143,6 +144,14 @@ final class Explanation {
             lines.add("If some of this is intended, add its entry to Topoxy's configuration:");
             blocks.get(0).lines().limit(1).forEach(lines::addWithoutPrompt);
             blocks.stream().flatMap(block -> block.lines().skip(1)).forEach(lines::addWithoutPrompt);
+        }
+    }
+
+    private void learned(List<String> sentences) {
+        if (!sentences.isEmpty()) {
+            lines.add("");
+            lines.add("Learned as normal");
+            sentences.forEach(sentence -> lines.paragraph(INDENT, sentence));
         }
     }
 

@@ -111,6 +111,8 @@ export function Summary({cluster, app}) {
           ${events?.length === 0 && html`<p class="remark">${app.discovered ? 'No events are known.' : 'Nothing has happened in the last hour.'}</p>`}
           ${events?.length > 0 && html`<${Events} events=${events} brief />`}
         </${Panel}>
+        ${app.learned !== undefined && html`
+          <${Panel} title="Learned as normal"><p class="remark"><${Sentence} text=${app.learned.join(' ')} /></p></${Panel}>`}
         <${Outputs} app=${app} cluster=${cluster} />
         <${Stores} app=${app} cluster=${cluster} />
         ${app.streamTimes !== undefined && html`<${Panel} title="Stream time"><${StreamTimes} app=${app} /></${Panel}>`}

@@ -41,6 +41,20 @@ class ExplanationTest {
     }
 
     @Test
+    void the_reason_for_an_unknown_status_precedes_other_shortages() throws IOException {
+        assertThat(explain("{'status':'unknown','whyUnknown':'Cut off.','shortages':['Raise -Xmx.','Cut off.']}"))
+                .contains("Status: unknown\n  Cut off.\nRaise -Xmx.\n")
+                .containsOnlyOnce("Cut off.");
+    }
+
+    @Test
+    void what_was_learned_is_listed() throws IOException {
+        assertThat(explain("{'status':'healthy','learned':['It is a job.']}"))
+                .contains("\nLearned as normal\n  It is a job.\n");
+        assertThat(explain("{'status':'healthy'}")).doesNotContain("Learned");
+    }
+
+    @Test
     void members_and_partitions_that_need_attention_are_listed_with_their_states() throws IOException {
         String text = explain("""
                 {'status':'unknown','whyUnknown':'Not all partitions are current.',
