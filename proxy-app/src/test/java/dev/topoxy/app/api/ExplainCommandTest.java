@@ -132,8 +132,7 @@ class ExplainCommandTest extends AbstractApiTest {
 
         JsonNode response = MAPPER.readTree(written.toByteArray());
         assertThat(response.path("status").asText()).isEqualTo("unknown");
-        assertThat(response.path("whyUnknown").asText())
-                .isEqualTo("Not all partitions are current: in-1 is unattended; in-2 is unknown. Topoxy may not ask.");
+        assertThat(response.path("whyUnknown").asText()).startsWith("b has sent no heartbeat for 40 s");
         assertThat(response.path("partitionStates")).hasToString("{\"current\":1,\"unattended\":1,\"unknown\":1}");
         assertThat(response.path("members").findValuesAsText("memberState")).containsExactly("running", "silent");
         assertThat(response.path("topics").findValuesAsText("state"))

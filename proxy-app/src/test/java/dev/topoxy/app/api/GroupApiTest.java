@@ -385,6 +385,7 @@ class GroupApiTest extends AbstractApiTest {
 
     @Test
     void a_full_heap_share_is_reported_wherever_numbers_may_be_incomplete() throws Exception {
+        model.diagnose();
         List<String> paths = List.of("", "/main/groups", "/main/applications", "/main/applications/orders");
         for (String path : paths) {
             assertThat(json("/api/v1/clusters" + path).has("shortages"))

@@ -27,6 +27,7 @@ class OpenApiDocumentTest extends AbstractApiTest {
                 "old", new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of()));
         streams.learn(new TopologyVersion("refused", 0, new Uuid(7, 8)));
         streams.pushed("refused", Optional.of("too large"));
+        model.diagnose();
         OpenApi api = new OpenApi(json("/api/v1/openapi.json"));
         for (String path : api.paths()) {
             if (path.equals("/readyz") || path.equals("/startupz") || path.endsWith("/events")) {

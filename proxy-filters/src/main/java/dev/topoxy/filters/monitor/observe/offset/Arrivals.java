@@ -37,7 +37,7 @@ public final class Arrivals {
         }
     }
 
-    /** Like {@link #peek}, but forgets them. */
+    /** Returns the answers that have arrived for a group, and forgets them. */
     public List<Arrival> take(String group) {
         return remove(answers, group);
     }
