@@ -5,11 +5,11 @@ import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.TopicPatterns;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
-import dev.topoxy.filters.topology.diff.Verdict;
 import dev.topoxy.filters.topology.file.TopologyFile;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +49,8 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
                 .findFirst();
         StreamsGroupTopologyDescription next =
                 rollback.orElseGet(() -> TopicPatterns.withMatches(namedLike(running, group, file), running));
-        Verdict verdict = Verdict.of(group, running, next, InternalTopicSettings.UNKNOWN, rollback.isPresent());
+        ChangeVerdict verdict =
+                ChangeVerdict.of(group, running, next, InternalTopicSettings.UNKNOWN, rollback.isPresent());
         TopologyCheck check = new TopologyCheck(verdict.diff(), verdict.isRollback(), Optional.empty());
         if (baseline.allowed().isEmpty()) {
             return check;
@@ -96,7 +97,7 @@ record TopologyCheck(TopologyDiff diff, boolean isRollback, Optional<Forecast> f
 
     /** A broker compares the input, repartition and changelog topics of each subtopology, and nothing else. */
     private static Optional<Consequence> rejectionByBroker(
-            StreamsGroupTopologyDescription running, StreamsGroupTopologyDescription next, Verdict verdict) {
+            StreamsGroupTopologyDescription running, StreamsGroupTopologyDescription next, ChangeVerdict verdict) {
         String reason;
         if (!topics(running).equals(topics(next))) {
             reason = "Its input or repartition topics change";

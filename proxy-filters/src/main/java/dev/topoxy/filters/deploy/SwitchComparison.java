@@ -5,13 +5,13 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.GeneratedName;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
 import dev.topoxy.filters.topology.diff.PartialComparison;
 import dev.topoxy.filters.topology.diff.RequiredTopics;
 import dev.topoxy.filters.topology.diff.Rule;
-import dev.topoxy.filters.topology.diff.Verdict;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,8 +110,8 @@ final class SwitchComparison {
         List<Consequence> consequences = new ArrayList<>(new RequiredTopics(joining, partitions).blockers());
         reuse.ifPresent(consequences::add);
         consequences.addAll(running.description()
-                .flatMap(
-                        published -> description.map(pushed -> Verdict.of(groupId, published, pushed, settings(), false)
+                .flatMap(published ->
+                        description.map(pushed -> ChangeVerdict.of(groupId, published, pushed, settings(), false)
                                 .consequences()))
                 .orElseGet(this::ofTopics));
         return consequences;

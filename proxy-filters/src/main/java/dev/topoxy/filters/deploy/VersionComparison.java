@@ -3,13 +3,13 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.filters.topology.diff.ChangeVerdict;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
 import dev.topoxy.filters.topology.diff.GeneratedName;
 import dev.topoxy.filters.topology.diff.InternalTopicSettings;
 import dev.topoxy.filters.topology.diff.Rule;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
-import dev.topoxy.filters.topology.diff.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ record VersionComparison(
     Review ofDescriptions(
             StreamsGroupTopologyDescription before, StreamsGroupTopologyDescription after, boolean hasRun) {
         List<Consequence> consequences = withoutComparison();
-        Verdict verdict = Verdict.of(groupId, before, after, running.settings(joining), hasRun);
+        ChangeVerdict verdict = ChangeVerdict.of(groupId, before, after, running.settings(joining), hasRun);
         reuse.map(verdict::judge).ifPresent(consequences::add);
         consequences.addAll(verdict.consequences());
         return decide(consequences);

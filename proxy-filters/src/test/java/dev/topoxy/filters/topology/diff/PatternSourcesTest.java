@@ -14,7 +14,7 @@ class PatternSourcesTest {
     private static List<Rule> broken(String runningTopics, String nextTopics) {
         StreamsGroupTopologyDescription running = counting(runningTopics);
         StreamsGroupTopologyDescription next = TopicPatterns.withMatches(counting(nextTopics), running);
-        return Verdict.of("app", running, next, InternalTopicSettings.UNKNOWN, false).consequences().stream()
+        return ChangeVerdict.of("app", running, next, InternalTopicSettings.UNKNOWN, false).consequences().stream()
                 .flatMap(each -> each.rule().stream())
                 .toList();
     }
@@ -49,8 +49,8 @@ class PatternSourcesTest {
 
     @Test
     void a_verdict_never_runs_a_pattern_because_a_client_could_have_sent_it() {
-        Verdict verdict =
-                Verdict.of("app", counting("ferries"), counting(asTopic(".*")), InternalTopicSettings.UNKNOWN, false);
+        ChangeVerdict verdict = ChangeVerdict.of(
+                "app", counting("ferries"), counting(asTopic(".*")), InternalTopicSettings.UNKNOWN, false);
 
         assertThat(verdict.isSafe()).isFalse();
     }

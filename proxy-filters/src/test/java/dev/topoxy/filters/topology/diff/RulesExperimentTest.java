@@ -106,7 +106,7 @@ class RulesExperimentTest {
     private Outcome deploy(Blueprint before, Blueprint after, List<Input> input) throws ReflectiveOperationException {
         ClientTopology running = ClientTopology.of(Verdicts.APPLICATION, compile(before));
         ClientTopology next = ClientTopology.of(Verdicts.APPLICATION, compile(after));
-        Verdict verdict = Verdicts.of(running, next, false);
+        ChangeVerdict verdict = Verdicts.of(running, next, false);
         List<Input> consumed = readBy(running, input)
                 .filter(each -> each.timestamp() < DEPLOYMENT_TIME)
                 .toList();

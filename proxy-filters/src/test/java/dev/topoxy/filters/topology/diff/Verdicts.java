@@ -12,9 +12,9 @@ final class Verdicts {
 
     private Verdicts() {}
 
-    static Verdict of(ClientTopology running, ClientTopology next, boolean hasRun) {
+    static ChangeVerdict of(ClientTopology running, ClientTopology next, boolean hasRun) {
         InternalTopicSettings settings = InternalTopicSettings.of(running(running), next.joined());
-        return Verdict.of(APPLICATION, running.description(), next.description(), settings, hasRun);
+        return ChangeVerdict.of(APPLICATION, running.description(), next.description(), settings, hasRun);
     }
 
     private static StreamsGroupDescribeResponseData.Topology running(ClientTopology version) {

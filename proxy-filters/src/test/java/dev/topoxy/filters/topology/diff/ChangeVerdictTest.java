@@ -26,7 +26,7 @@ import org.apache.kafka.streams.kstream.TimeWindows;
 import org.junit.jupiter.api.Test;
 
 /** Judges pairs of real topologies. */
-class VerdictTest {
+class ChangeVerdictTest {
 
     private static final ClientTopology COUNTS =
             version(builder -> count(orders(builder).groupByKey()));
@@ -54,7 +54,7 @@ class VerdictTest {
                 builder -> count(builder.<String, String>stream(List.of(topics)).groupByKey()));
     }
 
-    private static List<Rule> broken(Verdict verdict) {
+    private static List<Rule> broken(ChangeVerdict verdict) {
         return verdict.consequences().stream()
                 .filter(each -> !each.severity().isSafe())
                 .map(each -> each.rule().orElseThrow())
@@ -321,7 +321,7 @@ class VerdictTest {
 
     @Test
     void a_new_filter_before_a_named_store_is_safe_and_mentioned() {
-        Verdict verdict = Verdicts.of(COUNTS, countsAfter(stream -> stream.filter((key, value) -> true)), false);
+        ChangeVerdict verdict = Verdicts.of(COUNTS, countsAfter(stream -> stream.filter((key, value) -> true)), false);
 
         assertThat(verdict.consequences())
                 .extracting(Consequence::title)
@@ -331,7 +331,7 @@ class VerdictTest {
 
     @Test
     void a_rollback_may_drop_what_the_running_version_added_even_if_it_brings_back_something_else() {
-        Verdict verdict = Verdicts.of(alsoCounting("refunds"), alsoCounting("returns"), true);
+        ChangeVerdict verdict = Verdicts.of(alsoCounting("refunds"), alsoCounting("returns"), true);
 
         assertThat(deploying(alsoCounting("refunds"), alsoCounting("returns")))
                 .contains(Rule.INPUT_REMOVED, Rule.REPARTITION_ABANDONED);

@@ -19,7 +19,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param diff the changes, with the consequences of this verdict
  * @param isRollback whether the next version has run before, and is not the running one
  */
-public record Verdict(TopologyDiff diff, boolean isRollback) {
+public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
 
     /**
      * Judges a version. A rollback may lose what the running version has added, and continues with its own old topics.
@@ -27,7 +27,7 @@ public record Verdict(TopologyDiff diff, boolean isRollback) {
      * @param topics {@link InternalTopicSettings#UNKNOWN} if only the descriptions are known
      * @param hasRun whether the history of the application contains the description of the next version
      */
-    public static Verdict of(
+    public static ChangeVerdict of(
             String applicationId,
             StreamsGroupTopologyDescription running,
             StreamsGroupTopologyDescription next,
@@ -47,7 +47,7 @@ public record Verdict(TopologyDiff diff, boolean isRollback) {
             consequences.add(Rule.PATTERN_UNKNOWN.of());
         }
         consequences.sort(Comparator.comparing(Consequence::severity));
-        return new Verdict(
+        return new ChangeVerdict(
                 new TopologyDiff(
                         diff.subtopologies(), diff.globalNodes(), diff.globalStores(), diff.resources(), consequences),
                 isRollback);
