@@ -39,6 +39,7 @@ final class KnownPlans {
             "rollbacks:14", // a new sidecar has seen no commit of the producer
             "rollbacks:182", // a gateway carries only the producer
             "seeks-back:716", // a restarted proxy has not seen the lag grow
+            "trailing-markers:50584", // another gateway takes over a partition whose offset stands
             "static-member-crashes:389"); // all that waited during a pause has the same time
 
     private static final List<Excuse> EXCUSES = List.of(new Excuse(

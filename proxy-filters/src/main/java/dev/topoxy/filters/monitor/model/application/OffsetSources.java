@@ -141,6 +141,8 @@ final class OffsetSources {
         return closer != null
                 && closer.commit()
                         .filter(commit -> commit.confirmedAt().isAfter(confirmedHere))
+                        // The same offset would look newly committed there, as after progress or a reset.
+                        .filter(commit -> here.committer().isEmpty() || commit.offset() != here.committed())
                         .isPresent()
                 && closer.fetch().isPresent()
                 && Patience.RESTART.hasPassed(here.lastSeen(), closer.lastSeen());
