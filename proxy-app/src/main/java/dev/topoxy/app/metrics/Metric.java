@@ -134,7 +134,7 @@ public enum Metric {
     HEAP_SHARE(
             "topoxy_heap_share_bytes",
             Kind.GAUGE,
-            "Heap that an owner may use: connections, requests, observers, coordinator, groups, verdicts, store, telemetry or admin. The"
+            "Heap that an owner may use: connections, requests, observers, backlog, coordinator, groups, verdicts, store, telemetry or admin. The"
                     + " owner responses is deprecated, and always 0.",
             "owner"),
     HEAP_SHARE_USED("topoxy_heap_share_used_bytes", Kind.GAUGE, "Estimated heap that the owner uses.", "owner"),
