@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * memory, or whose version kafka-clients does not know.
  *
  * <p>All methods are called on the connection's event loop, and must return at once. Behind a {@link Recorder}, they are
- * called later, by the thread that applies its {@link Backlog}.
+ * called later, by the thread that applies its {@link TrafficBacklog}.
  */
 public sealed interface Observer permits MessageObserver, FieldObserver, LoginObserver {
     /** Returns the API that this observer watches. */

@@ -49,7 +49,7 @@ final class Playback implements ClientConnection {
     private final ConnectionId id;
     private final String clusterName;
     private final Recorder.Audience audience;
-    private final Backlog.Source source;
+    private final TrafficBacklog.Source source;
 
     /** Null after the end, so that the backlog keeps no closed connection. */
     private volatile @Nullable ClientConnection live;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for observers that must not run on the event loop. It copies the frames of one connection into a {@link
- * Backlog}, without keys and values. The observers get them in a {@link Playback}.
+ * TrafficBacklog}, without keys and values. The observers get them in a {@link Playback}.
  *
  * <p>If something does not fit, the playback ends, and a new one begins when the backlog has been applied up to there. So
  * to observers, a gap looks like a client that has reconnected. A connection can have one recorder.
@@ -32,7 +32,7 @@ public final class Recorder implements LoginObserver {
      * @param gaps is told that exchanges of a connection have been missed, until about now. Empty means any connection.
      */
     public record Audience(
-            Backlog backlog,
+            TrafficBacklog backlog,
             Set<ApiKeys> apis,
             Function<ClientConnection, List<Observer>> observers,
             Consumer<Optional<ClientConnection>> gaps) {}

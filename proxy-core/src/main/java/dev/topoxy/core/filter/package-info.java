@@ -3,7 +3,7 @@
  * the requests of an API. An {@code Observer} only watches: a {@code MessageObserver} gets small messages whole, and a
  * {@code FieldObserver} gets fields of large ones, such as the error codes in Produce and Fetch responses.
  *
- * <p>A {@code Recorder} moves observers off the event loop: they get copies of the frames later, through a {@code Backlog}.
+ * <p>A {@code Recorder} moves observers off the event loop: they get copies of the frames later, through a {@code TrafficBacklog}.
  *
  * <p>A {@code Feature} attaches both to connections. {@code dev.topoxy.app.startup.ClusterFeatures} lists the features of a
  * cluster. The relay does not change for a new one.

@@ -1,10 +1,10 @@
 package dev.topoxy.filters.monitor;
 
-import dev.topoxy.core.filter.Backlog;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Observer;
 import dev.topoxy.core.filter.Recorder;
+import dev.topoxy.core.filter.TrafficBacklog;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.HeapSize;
 import dev.topoxy.filters.monitor.observe.group.HeartbeatSampler;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Keeps the monitor off the event loops. They only append to a {@link Backlog}, which is applied in batches. That has a
+ * Keeps the monitor off the event loops. They only append to a {@link TrafficBacklog}, which is applied in batches. That has a
  * queue of its own, so that a slow diagnosis loses nothing.
  *
  * <p>It is also the monitor's source of time and threads. While an entry is applied, the clock shows the time of that entry.
@@ -49,15 +49,15 @@ final class Observations implements TaskRunner.Backend, ModelClock {
 
     private final TaskRunner.Backend system;
     private final TaskQueue queue;
-    private final Backlog backlog;
-    private final Backlog.Source relay;
+    private final TrafficBacklog backlog;
+    private final TrafficBacklog.Source relay;
     private final AtomicBoolean isDue = new AtomicBoolean();
     private final AtomicBoolean isLingering = new AtomicBoolean();
 
     Observations(String cluster, HeapShare share, TaskRunner runner) {
         system = runner.backend();
         queue = runner.newQueue("observations-" + cluster);
-        backlog = new Backlog(share, runner.clock()::nanoTime, runner.clock(), this::appended);
+        backlog = new TrafficBacklog(share, runner.clock()::nanoTime, runner.clock(), this::appended);
         relay = backlog.newSource();
     }
 

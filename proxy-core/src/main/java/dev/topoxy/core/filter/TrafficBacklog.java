@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * full. There is one queue for all event loops, so a join on one connection stays ahead of the fetch that it causes on
  * another. Thread-safe.
  */
-public final class Backlog {
+public final class TrafficBacklog {
     /** The heap for an entry, its place in the queue, and a small action. */
     private static final int ENTRY_BYTES = 128;
 
@@ -57,7 +57,7 @@ public final class Backlog {
     private final AtomicBoolean isExhausted = new AtomicBoolean();
     private volatile boolean closed;
 
-    public Backlog(HeapShare share, LongSupplier nanoTime, InstantSource clock, Scheduler scheduler) {
+    public TrafficBacklog(HeapShare share, LongSupplier nanoTime, InstantSource clock, Scheduler scheduler) {
         this.share = share;
         this.nanoTime = nanoTime;
         this.clock = clock;
