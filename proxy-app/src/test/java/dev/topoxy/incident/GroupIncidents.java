@@ -19,6 +19,11 @@ final class GroupIncidents {
     static final List<Incident> ALL = List.of(
             Incident.of("long-rolling-restart", CLASSIC.times(2), GroupIncidents::membersWaitForLongSessions),
             Incident.ofLag("static-member-killed", CLASSIC.times(2), GroupIncidents::staticMemberIsKilled),
+            new Incident(
+                    "instance-ids-change",
+                    CLASSIC.times(2),
+                    Duration.ofMinutes(3),
+                    GroupIncidents::staticMemberReturnsWithAnotherId),
             Incident.of("replaced-thread", CLASSIC, GroupIncidents::threadJoinsLongAfterAnotherDied),
             Incident.ofLag("reset-tool", CLASSIC, GroupIncidents::stoppedApplicationIsReset),
             Incident.of("static-member-crashes", CONSUMER, GroupIncidents::staticMemberRestartsWithinItsSession),
@@ -45,7 +50,7 @@ final class GroupIncidents {
         scene.expectRecovery();
     }
 
-    private static void staticMemberIsKilled(Scene scene) throws Exception {
+    private static void runStaticMembers(Scene scene) throws Exception {
         scene.settings.put("session.timeout.ms", 600_000);
         scene.feed(4);
         for (int i = 0; i < scene.setup.instances(); i++) {
@@ -53,6 +58,20 @@ final class GroupIncidents {
             scene.add(scene.copying());
         }
         scene.awaitWorking();
+    }
+
+    /** The rebalance waits for the old id until its session ends. */
+    private static void staticMemberReturnsWithAnotherId(Scene scene) throws Exception {
+        runStaticMembers(scene);
+        scene.instances.get(1).stop();
+        scene.watch.evidence();
+        scene.settings.put("group.instance.id", "new-pod");
+        scene.add(scene.copying());
+        scene.watch.expect("no_progress", "Rebalancing for", "has sent no heartbeat");
+    }
+
+    private static void staticMemberIsKilled(Scene scene) throws Exception {
+        runStaticMembers(scene);
         Instance victim = scene.instances.get(1);
         scene.watch.evidence();
         victim.kill();
