@@ -9,6 +9,7 @@ import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
 import dev.topoxy.filters.monitor.model.application.MemberHistory.Run;
 import dev.topoxy.filters.monitor.model.application.MemberState;
+import dev.topoxy.filters.monitor.model.application.OffsetBreak;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,10 +31,12 @@ final class RestartDiagnosis {
     private final Application application;
     private final List<Run> runs;
     private final Map<String, MemberState> states;
+    private final boolean hasSignsOfFailure;
 
     private RestartDiagnosis(Application application) {
         this.application = application;
         runs = application.memberHistory().runs();
+        hasSignsOfFailure = hasSignsOfFailure(application);
         states = application.membership().members().stream()
                 .collect(Collectors.toMap(Member::id, application::stateOf, (one, other) -> one));
     }
@@ -140,7 +143,21 @@ final class RestartDiagnosis {
     }
 
     private boolean mayHaveFailed(Run run) {
-        return (hasEndedSoon(run) || wasRestartedSoon(run)) && !isRemovedThread(run);
+        boolean mayBeRemoved = !hasSignsOfFailure && run.left().isPresent() && isReplacedThread(run);
+        return (hasEndedSoon(run) || wasRestartedSoon(run)) && !mayBeRemoved;
+    }
+
+    /** A thread that {@code removeStreamThread} ends leaves like one that fails, but it first commits its work. */
+    private static boolean hasSignsOfFailure(Application application) {
+        Instant blockedSince = application.time().minus(application.offsets().blockedAfter());
+        return application.metrics().processes().stream()
+                        .anyMatch(process -> process.failedThreads().orElse(0) > 0)
+                || application.ledger().breaks().stream()
+                        .anyMatch(each -> each.cause() == OffsetBreak.Cause.INTERRUPTED)
+                || Stall.of(application)
+                        .map(Stall::since)
+                        .filter(blockedSince::isAfter)
+                        .isPresent();
     }
 
     private boolean hasEndedSoon(Run run) {
@@ -182,45 +199,31 @@ final class RestartDiagnosis {
         return replaced > 0 && replaced >= restarted;
     }
 
-    /** A replacement starts while the failed thread still has its number. A restart uses the same numbers again. */
+    /**
+     * Returns whether the process has gone on, and has started another thread. A restart may keep the process id, but it
+     * ends all threads, and starts them together with the same numbers.
+     */
     private boolean isReplacedThread(Run ended) {
-        List<Run> next = nextThreads(ended);
-        return (next.size() == 1 || hasProcessGoneOn(ended))
-                && next.stream()
-                        .noneMatch(run ->
-                                run.client().thread().equals(ended.client().thread()));
-    }
-
-    /** Returns whether the application has ended a thread on purpose, with {@code removeStreamThread}. */
-    private boolean isRemovedThread(Run ended) {
-        return isReplacedThread(ended)
-                ? application.metrics().processes().stream()
-                        .anyMatch(process -> ended.client().processId().equals(Optional.of(process.processId()))
-                                && process.failedThreads().orElse(1) == 0)
-                : hasProcessGoneOn(ended);
-    }
-
-    /** Returns whether another thread ran from before the end of this one until the next had started. */
-    private boolean hasProcessGoneOn(Run ended) {
-        return nextThreads(ended).stream()
-                .limit(1)
-                .anyMatch(next -> siblings(ended)
-                        .anyMatch(other -> other.start().isBefore(ended.end())
-                                && other.start().isBefore(next.start())
-                                && other.end().isAfter(next.start())));
-    }
-
-    /** Returns the threads that the process has next started together. A restart may keep the process id. */
-    private List<Run> nextThreads(Run ended) {
-        List<Run> later = siblings(ended).filter(run -> run.follows(ended)).toList();
-        return later.stream()
-                .filter(run -> !run.follows(later.get(0))
-                        && !Patience.SIMULTANEOUS.hasPassed(later.get(0).start(), run.start()))
+        List<Run> ofProcess = runs.stream()
+                .filter(run -> run.client().isInProcessOf(ended.client()))
                 .toList();
-    }
-
-    private Stream<Run> siblings(Run of) {
-        return runs.stream().filter(run -> run.client().isInProcessOf(of.client()) && !run.equals(of));
+        List<Run> later = ofProcess.stream().filter(run -> run.follows(ended)).toList();
+        if (later.isEmpty()) {
+            return false;
+        }
+        Run next = later.get(0);
+        Instant othersEnd = ofProcess.stream()
+                .filter(run -> run.start().isBefore(ended.end()))
+                .map(Run::end)
+                .max(Comparator.naturalOrder())
+                .orElse(ended.end());
+        boolean startsAlone = later.stream()
+                .skip(1)
+                .allMatch(run -> run.follows(next) || Patience.SIMULTANEOUS.hasPassed(next.start(), run.start()));
+        return (startsAlone && !next.client().thread().equals(ended.client().thread()))
+                || later.stream()
+                        .map(Run::start)
+                        .anyMatch(start -> start.isAfter(ended.end()) && start.isBefore(othersEnd));
     }
 
     /** Returns as many of the runs as possible, of which each follows the previous one. */

@@ -83,6 +83,7 @@ class RestartDiagnosisTest {
         Origin thread = shop.start(1, 1);
         shop.pass(60);
         shop.getStuck(0);
+        shop.pass(60);
         for (int replacement = 1; replacement <= 4; replacement++) {
             shop.pass(3);
             Origin next = shop.start(1, 1 + replacement % 2);
@@ -268,16 +269,16 @@ class RestartDiagnosisTest {
 
     /** Kafka Streams removes its oldest thread, and gives a new one the lowest free number. */
     @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void threads_that_are_added_and_removed_are_no_loop(boolean recordsWait) {
+    @CsvSource({"4, true", "4, false", "1, false", "0, true", "0, false"})
+    void threads_that_are_added_and_removed_are_no_loop(int overlap, boolean recordsWait) {
         Origin oldest = shop.start(1, 1);
         if (recordsWait) {
             shop.getStuck(0);
         }
-        for (int round = 1; round <= 10; round++) {
+        for (int round = 1; round <= 7; round++) {
             shop.pass(4);
             Origin added = shop.start(1, 1 + round % 2);
-            shop.pass(4);
+            shop.pass(overlap);
             shop.leave(oldest);
             oldest = added;
         }
