@@ -142,8 +142,8 @@ final class Continuity {
                 add(Cause.RECREATED, Effect.NONE, read, read, reached, recreatedAt);
             }
             topicId = topic.id();
+            former = reached;
             reached = new Point(0, recreatedAt);
-            former = Point.NONE;
             fetched = Point.NONE;
             emptyTo = -1;
             deletedTo = -1;
@@ -299,10 +299,15 @@ final class Continuity {
         facts.commit()
                 .filter(commit -> facts.committed() >= 0 && !commit.since().isAfter(until))
                 .filter(commit -> !commit.confirmedAt().isBefore(reached.at()))
-                // A running consumer keeps committing its offset in a deleted topic.
-                .filter(commit -> !commit.since().isBefore(recreatedAt))
+                .filter(commit -> !isOfDeletedTopic(commit))
                 .ifPresent(this::committed);
         fetched = fetched.at().isAfter(reached.at()) ? fetched : Point.NONE;
+    }
+
+    /** A running consumer commits its old offset again, until it has begun in the new topic. */
+    private boolean isOfDeletedTopic(Commit commit) {
+        return commit.since().isBefore(recreatedAt)
+                || (reached.at().equals(recreatedAt) && commit.offset() == former.offset());
     }
 
     private void logged(Point point) {

@@ -248,7 +248,8 @@ class LedgerTest {
     void the_repeated_commit_of_an_old_offset_does_not_hide_what_is_skipped_in_a_new_input() {
         Instant committed = input.commit().orElseThrow().since();
         create(INPUT, "second");
-        commit(1_000, committed, 300);
+        commit(1_010, committed, 300);
+        commit(1_000, 300);
         begin(INPUT, 300, 1_000, false);
 
         assertThat(harm()).containsExactly(tuple(INPUT, Cause.RECREATED, Effect.SKIPPED, 0L, 300L));
