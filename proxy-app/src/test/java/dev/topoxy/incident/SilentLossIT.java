@@ -212,6 +212,9 @@ class SilentLossIT {
 
         long repeated = play.seen.get() - play.sent;
         assertThat(repeated).isPositive();
+        assertThat(play.details().has("whyNoResults"))
+                .as("a hint about windows")
+                .isFalse();
         await().untilAsserted(
                         () -> assertThat(play.events("repeat")).contains("Up to " + repeated + " records of in.crash"));
         assertThat(play.events("problem")).doesNotContain("About");

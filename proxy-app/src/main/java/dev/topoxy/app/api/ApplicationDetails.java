@@ -78,7 +78,9 @@ public record ApplicationDetails(
                 names.map(UsedNames::stores).orElse(List.of()),
                 TaskState.all(application),
                 times.stream().map(TaskStreamTime::of).toList(),
-                TaskTime.whyNoResults(application, times).orElse(null),
+                verdict.findings().hasWindows()
+                        ? TaskTime.whyNoResults(application, times).orElse(null)
+                        : null,
                 MemberDetails.all(application, deployment),
                 application.activity().threads().stream().map(ThreadEntry::of).toList(),
                 application.activity().brokers().stream().map(BrokerEntry::of).toList(),

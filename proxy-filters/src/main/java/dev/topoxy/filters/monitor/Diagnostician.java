@@ -233,7 +233,8 @@ final class Diagnostician {
                         .toList(),
                 problems.exported(name),
                 risks(application),
-                risks.flatMap(checks -> checks.inputRetention(application)));
+                risks.flatMap(checks -> checks.inputRetention(application)),
+                risks.map(checks -> checks.hasWindows(application)).orElse(false));
     }
 
     private RiskReport risks(Application application) {

@@ -50,10 +50,11 @@ public record Verdict(
             List<Problem> inherited,
             List<Kind> exported,
             RiskReport risks,
-            Optional<Duration> inputRetention) {
+            Optional<Duration> inputRetention,
+            boolean hasWindows) {
 
-        static final Findings NONE =
-                new Findings(List.of(), List.of(), List.of(), List.of(), List.of(), RiskReport.NONE, Optional.empty());
+        static final Findings NONE = new Findings(
+                List.of(), List.of(), List.of(), List.of(), List.of(), RiskReport.NONE, Optional.empty(), false);
 
         private Findings restrictedTo(Predicate<String> names) {
             UnaryOperator<List<Problem>> hide =
@@ -65,11 +66,12 @@ public record Verdict(
                     hide.apply(inherited),
                     exported,
                     risks,
-                    inputRetention);
+                    inputRetention,
+                    hasWindows);
         }
 
         private Findings withRisks(RiskReport other) {
-            return new Findings(reported, ignored, steady, inherited, exported, other, inputRetention);
+            return new Findings(reported, ignored, steady, inherited, exported, other, inputRetention, hasWindows);
         }
     }
 

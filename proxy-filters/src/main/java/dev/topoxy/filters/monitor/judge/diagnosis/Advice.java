@@ -141,8 +141,8 @@ final class Advice {
                 .map(BrokerWait::advice)
                 .orElse(
                         isConnected(application, members)
-                                ? "It is still connected, so its process hangs, or its host or network is down. " + HANG
-                                : "It was stopped, has crashed or is cut off. The end of its log says which.");
+                                ? "It is still connected, but its host or network may be down. " + HANG
+                                : "It may have been stopped, have crashed or be cut off. Read the end of its log.");
     }
 
     /** Returns whether a present or former member still has a connection. */

@@ -5,6 +5,7 @@ import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
 import dev.topoxy.filters.monitor.model.application.HumanReadable;
+import dev.topoxy.filters.monitor.model.application.PartitionState;
 import dev.topoxy.filters.monitor.model.application.Patience;
 import dev.topoxy.filters.monitor.model.application.TaskTime;
 import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
@@ -75,28 +76,23 @@ final class MetricsDiagnosis {
                 .filter(thread -> thread.secondsSincePoll().orElse(0)
                         >= Patience.POLL.duration().toSeconds())
                 .toList();
-        if (blocked.isEmpty()) {
+        // The offsets say more about the same problem.
+        if (blocked.isEmpty()
+                || !application.offsets().in(PartitionState.BLOCKED).isEmpty()) {
             return;
         }
-        Duration longest = Duration.ofSeconds((long) blocked.stream()
-                .mapToDouble(thread ->
-                        Math.min(MAX_SECONDS, thread.secondsSincePoll().orElse(0)))
-                .max()
-                .orElse(0));
-        List<String> instances = blocked.stream()
-                .flatMap(thread -> application.instances().ofMember(thread.memberId()).stream())
-                .distinct()
-                .toList();
+        Duration waited = Duration.ofSeconds(
+                (long) Math.min(MAX_SECONDS, blocked.get(0).secondsSincePoll().orElse(0)));
         Optional<String> member = Optional.of(blocked.get(0).memberId());
-        Instant since = application.time().minus(longest);
+        String instance = member.flatMap(application.instances()::ofMember).orElse("an instance");
+        Instant since = application.time().minus(waited);
         problems.add(Problem.of(
                         Kind.NO_PROGRESS,
                         LagDiagnosis.BLOCKED,
                         blocked.size() + " of "
                                 + HumanReadable.plural(metrics.threads().size(), "thread")
                                 + (blocked.size() == 1 ? " is" : " are") + " blocked",
-                        "No progress at " + HumanReadable.names(instances) + " for " + HumanReadable.duration(longest)
-                                + ". It has not polled since. "
+                        "A thread of " + instance + " has not polled for " + HumanReadable.duration(waited) + ". "
                                 + MainActivity.ofMember(application, member, since)
                                         .obstacle()
                                         .orElse(Advice.HANG),

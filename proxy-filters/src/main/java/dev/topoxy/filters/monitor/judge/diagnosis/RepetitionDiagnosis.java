@@ -95,18 +95,12 @@ final class RepetitionDiagnosis {
     }
 
     private Problem lostMembership(Found loop, Rejoin last) {
-        String instance = last.client().located();
-        return last.trigger() == Trigger.TASKS_CORRUPTED
-                ? problem(
-                        Kind.REBALANCE_LOOP,
-                        loop,
-                        instance + " has rebuilt its tasks " + loop.times + " times",
-                        "Look for a TaskCorruptedException in its log.")
-                : problem(
-                        Kind.REBALANCE_LOOP,
-                        loop,
-                        instance + " has lost its membership " + loop.times + " times",
-                        "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Look for the reason in its log.");
+        String what =
+                last.trigger() == Trigger.TASKS_CORRUPTED ? " has rebuilt its tasks " : " has lost its membership ";
+        String advice = last.trigger() == Trigger.TASKS_CORRUPTED
+                ? "Look for a TaskCorruptedException in its log."
+                : "It may have paused for longer than session.timeout.ms or max.poll.interval.ms. Read its log.";
+        return problem(Kind.REBALANCE_LOOP, loop, last.client().located() + what + loop.times + " times", advice);
     }
 
     /** Kafka Streams never aborts on purpose. Other applications may, so only a stall makes that a problem. */

@@ -141,6 +141,14 @@ public final class RiskChecks implements AutoCloseable {
         return settings.acks().filter(ClientSettings.Acks::isWeak).isEmpty();
     }
 
+    /** Returns whether a changelog is known to expire its records, which Kafka Streams only asks for with windows. */
+    public boolean hasWindows(Application application) {
+        return new Inspection(application, ClientSettings.NONE, facts)
+                .roles().changelogs().stream()
+                        .flatMap(topic -> facts.settings(topic).value().stream())
+                        .anyMatch(settings -> settings.cleanup().retention().isPresent());
+    }
+
     /** Returns the shortest known time for which an input of an application keeps its records. */
     public Optional<Duration> inputRetention(Application application) {
         return application.offsets().partitions().stream()

@@ -114,12 +114,12 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
 
     /** Returns why the windows of a running application may emit nothing, as sentences for the user. */
     public static Optional<String> whyNoResults(Application application, List<TaskTime> tasks) {
-        if (tasks.isEmpty() || !application.hasLiveMembers() || !hasStores(application)) {
+        if (tasks.isEmpty() || !application.hasLiveMembers()) {
             return Optional.empty();
         }
         Optional<String> withheld = Optional.of(
                         "The application writes state, but no output. A final result is only emitted"
-                                + " when stream time has passed the end of its window and the grace period, which may be 24 hours.")
+                                + " when stream time has passed the end of its window and the grace period.")
                 .filter(any -> writesOnlyState(application));
         return Stream.concat(whyWindowsStayOpen(tasks, application.time()).stream(), withheld.stream())
                 .reduce((first, second) -> first + " " + second);
@@ -132,7 +132,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
             Instant since = Collections.max(standing, Comparator.comparing(TaskTime::since)).since;
             return Optional.of(subject(standing) + " has not advanced for "
                     + HumanReadable.duration(Duration.between(since, now))
-                    + ". Only a later record in the same task closes its windows, however long you wait.");
+                    + ". Only a later record in the same task can close a window.");
         } else if (!trailing.isEmpty()) {
             Instant time = Collections.min(trailing, Comparator.comparing(TaskTime::time)).time;
             return Optional.of(subject(trailing) + " is up to " + HumanReadable.duration(Duration.between(time, now))

@@ -158,7 +158,7 @@ class AdviceTest {
         Application shop = shop().build();
 
         assertThat(Advice.forSilent(shop, "m1"::equals, NOW.minus(WAITED))).contains("waiting for broker 2");
-        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED))).contains("its process hangs");
+        assertThat(Advice.forSilent(shop, "m2"::equals, NOW.minus(WAITED))).contains("If it hangs");
     }
 
     @Test

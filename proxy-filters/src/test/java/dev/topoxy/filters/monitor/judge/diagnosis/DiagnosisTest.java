@@ -122,8 +122,13 @@ class DiagnosisTest {
                         OptionalDouble.of(190)));
         Problem problem = only(Kind.NO_PROGRESS);
         assertThat(problem.title()).isEqualTo("1 of 2 threads is blocked");
-        assertThat(problem.text()).startsWith("No progress at shop-0 for 3 min 10 s.");
+        assertThat(problem.text()).startsWith("A thread of shop-0 has not polled for 3 min 10 s.");
         assertThat(problem.member()).contains("m2");
+
+        offsets = Offsets.group(new PartitionBuilder(new TopicPartition("payments", 0), PartitionState.BLOCKED)
+                .blockage(Optional.of(new PartitionOffsets.Blockage(939, 10, Duration.ofMinutes(3))))
+                .build());
+        assertThat(only(Kind.NO_PROGRESS).title()).startsWith("Blocked at offset 939");
     }
 
     @Test

@@ -180,7 +180,7 @@ class StopDiagnosisTest {
 
         assertThat(shop.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.kind()).isEqualTo(Kind.STOPPED);
-            assertThat(problem.text()).contains("still connected", "its host or network is down");
+            assertThat(problem.text()).contains("still connected", "its host or network may be down");
         });
     }
 
