@@ -272,7 +272,7 @@ public final class PrometheusExport {
         private static Values totals(Direction direction, ToLongFunction<ApplicationMetrics.Total> value) {
             return (cluster, group) -> {
                 Map<String, Double> values = new TreeMap<>();
-                for (ApplicationMetrics.Total total : cluster.metrics().totals(group.name())) {
+                for (ApplicationMetrics.Total total : cluster.totals(group.name())) {
                     if (total.direction() == direction) {
                         values.merge(
                                 label("topic", total.topic()) + label("node", total.node()),
@@ -296,8 +296,7 @@ public final class PrometheusExport {
                 BinaryOperator<Double> merge) {
             return (cluster, group) -> {
                 Map<String, Double> values = new TreeMap<>();
-                cluster.metrics()
-                        .receivedHere(group.name())
+                cluster.reportedHere(group.name())
                         .ifPresent(metrics -> items.apply(metrics)
                                 .forEach(item -> values.merge(labels.apply(item), value.applyAsDouble(item), merge)));
                 return values;
@@ -339,7 +338,7 @@ public final class PrometheusExport {
                 .filter(group -> group.sight().isFollowed()
                         || !group.offsetsHere().partitions().isEmpty())
                 .forEach(group -> groups.put(group.name(), group));
-        cluster.metrics().groupIdsForExport().forEach(name -> groups.computeIfAbsent(name, cluster::verdictOn));
+        cluster.reporting().forEach(name -> groups.computeIfAbsent(name, cluster::verdictOn));
         return groups.values();
     }
 

@@ -4,6 +4,7 @@ import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.filters.monitor.model.application.Application;
+import dev.topoxy.filters.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.filters.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.filters.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.filters.monitor.report.timeline.ApplicationTimeline;
@@ -70,7 +71,7 @@ public final class Applications {
 
     /** Returns a view of those of these applications whose name matches. */
     public Applications restrictedTo(Predicate<String> names) {
-        return new Applications(groups.restrictedTo(names), RestrictedMetrics.of(metrics, names), diagnosis, clock);
+        return new Applications(groups.restrictedTo(names), metrics, diagnosis, clock);
     }
 
     /** Returns false if only topologies and deployments are known. */
@@ -87,9 +88,18 @@ public final class Applications {
         return sizes;
     }
 
-    /** Returns the metrics that their clients report. */
-    public LiveMetrics metrics() {
-        return metrics;
+    /** Returns the applications whose clients have reported metrics for the export. */
+    public List<String> reporting() {
+        return metrics.groupIdsForExport().stream().filter(groups::shows).toList();
+    }
+
+    /** Returns the metrics that the clients of an application have reported to this proxy. */
+    public Optional<ApplicationMetrics> reportedHere(String name) {
+        return groups.shows(name) ? metrics.receivedHere(name) : Optional.empty();
+    }
+
+    public List<ApplicationMetrics.Total> totals(String name) {
+        return groups.shows(name) ? metrics.totals(name) : List.of();
     }
 
     /** Returns how the diagnosis itself is doing, or empty while monitoring is off. */

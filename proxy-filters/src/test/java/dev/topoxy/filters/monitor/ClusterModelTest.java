@@ -75,7 +75,7 @@ class ClusterModelTest {
         assertThat(applications().verdictOn("shop").problems()).isNotEmpty();
         Applications view = applications().restrictedTo("other"::equals);
 
-        for (Object source : List.of(view, view.groups(), view.metrics())) {
+        for (Object source : List.of(view, view.groups())) {
             for (Method question : questionsByName(source)) {
                 assertThat(String.valueOf(question.invoke(source, "shop")).replace("shop", "absent"))
                         .as("%s", question)
