@@ -12,11 +12,14 @@ final class KnownPlans {
             "blocked-processor:374", // a restarted proxy has not seen the last commit
             "brokers-down:939", // the brokers return just after a restart, and the proxy may not ask
             "closed-a:270", // a restarted proxy may not ask about a stopped application
+            "commits-5min:66830", // a restart when only a wait is known that a rebalance has cut short
+            "commits-5min:76830", // a restart when the real interval was seen once
             "crashes-with-progress:997", // another gateway still lists the crashed members
             "global-probed:157", // a restarted proxy only knows the global table of an instance
             "hang-falls-silent:725", // a gateway starts between the last commit and the last heartbeat
             "idle-lost-coordinator:556", // a gateway has seen neither a member's fetches nor its lookups
             "job-returns:774", // a restarted proxy that may not ask exports the partitions of a job
+            "job-returns:65747", // a paused viewer misses a whole run
             "killed-in-outage:434", // no client shows a new gateway that the brokers are back
             "large-record-b:144", // one partition advances, and another has not since the proxy started
             "long-rolling-restart:584", // a new gateway has not seen the members that wait for a rebalance
@@ -31,7 +34,6 @@ final class KnownPlans {
             "paused-streams:190", // a short pause of the sidecar looks like a slow broker
             "poison-restarts-b:171", // a new sidecar has not heard the others yet
             "poison-threads-a:887", // the next thread joins through another gateway
-            "poison-with-sidecar:320", // a gateway restarts during a loop
             "reset-tool:880", // a restart near the reset
             "restore-2.8:708", // a sidecar restarts during a restore
             "restore-4.4:703", // the member got its tasks during a pause
@@ -42,10 +44,23 @@ final class KnownPlans {
             "trailing-markers:50584", // another gateway takes over a partition whose offset stands
             "static-member-crashes:389"); // all that waited during a pause has the same time
 
-    private static final List<Excuse> EXCUSES = List.of(new Excuse(
-            Seed.parse("rdkafka-hangs:949"),
-            Gap.NO_ANSWER,
-            "The member leaves before the new proxy has learned of it, so only the brokers' list has the group."));
+    private static final List<Excuse> EXCUSES = List.of(
+            new Excuse(
+                    Seed.parse("rdkafka-hangs:949"),
+                    Gap.NO_ANSWER,
+                    "The member leaves before the new proxy has learned of it, so only the brokers' list has the group."),
+            new Excuse(
+                    Seed.parse("poison-with-sidecar:320"),
+                    Gap.NAMED_TWICE,
+                    "The viewer is unknown for one diagnosis between the loop and the stop that it ends in."),
+            new Excuse(
+                    Seed.parse("static-member-killed:81425"),
+                    Gap.NOT_EXPORTED,
+                    "Without a store, the new proxy does not know that the silent member was its own."),
+            new Excuse(
+                    Seed.parse("timeout-episodes:39588"),
+                    Gap.NOT_NAMED,
+                    "The episode is over before the paused proxy reports problems again."));
 
     private KnownPlans() {}
 

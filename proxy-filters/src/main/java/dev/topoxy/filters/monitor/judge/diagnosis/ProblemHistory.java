@@ -103,7 +103,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     ProblemHistory after(List<Problem> found, Predicate<Entry> mayGoOn, Instant earliest, Norm norm, Instant now) {
         List<Entry> next = new ArrayList<>();
         for (Problem problem : found) {
-            Optional<Entry> known = find(problem);
+            Optional<Entry> known = find(problem).filter(each -> !isNextPause(problem, each));
             Entry entry = known.map(each -> each.again(problem, now))
                     .orElseGet(() -> new Entry(problem, now, now, now, isRelapse(problem, now), Origin.NEW));
             if (!isPastEvent(problem)) {
@@ -213,6 +213,11 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
     /** Returns the problems that would be reported if the operator had not declared them normal. */
     List<Problem> ignored() {
         return ranked(this::isIgnored);
+    }
+
+    /** A job may have run while this proxy could not see it. Its pauses do not add up. */
+    private boolean isNextPause(Problem found, Entry last) {
+        return found.kind() == Kind.STOPPED && isIgnored(last) && found.since().isAfter(last.foundAt);
     }
 
     private boolean isIgnored(Entry entry) {

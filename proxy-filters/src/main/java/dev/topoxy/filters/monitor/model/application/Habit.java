@@ -14,6 +14,8 @@ record Habit(Kind kind, String topic, Duration length, Instant confirmedOn) {
     enum Kind {
         /** The time between two commits. */
         COMMITS,
+        /** A long wait for a commit that has not repeated yet. A rebalance may have cut it short. */
+        RARE_COMMIT,
         /** The time for which the records of a topic may wait. */
         DELAY,
         /** The time for which the transactions in a topic are open. */
@@ -29,6 +31,7 @@ record Habit(Kind kind, String topic, Duration length, Instant confirmedOn) {
         String time = HumanReadable.duration(length);
         return switch (kind) {
             case COMMITS -> "It commits about every " + time + ".";
+            case RARE_COMMIT -> "It has kept fetching for " + time + " between two commits.";
             case DELAY -> "Records of " + topic + " may wait for " + time + ".";
             case TRANSACTIONS -> "Transactions in " + topic + " take about " + time + ".";
         };

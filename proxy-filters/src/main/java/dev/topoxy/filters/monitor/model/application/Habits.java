@@ -87,8 +87,13 @@ final class Habits {
         LongFunction<Instant> day = time -> now.toInstant(time).truncatedTo(ChronoUnit.DAYS);
         List<Habit> all = new ArrayList<>();
         CommitRhythm rhythm = rhythm();
-        if (rhythm.isKnown() || rhythm.isRare()) {
-            all.add(new Habit(Kind.COMMITS, "", rounded(rhythm.interval()), day.apply(commitWaits.confirmedAt())));
+        Duration interval = rhythm.isKnown() ? rounded(rhythm.interval()) : Duration.ZERO;
+        Duration longest = rounded(rhythm.waitWhileFetching());
+        if (rhythm.isKnown()) {
+            all.add(new Habit(Kind.COMMITS, "", interval, day.apply(commitWaits.confirmedAt())));
+        }
+        if (rhythm.isRare() && longest.compareTo(interval) > 0) {
+            all.add(new Habit(Kind.RARE_COMMIT, "", longest, day.apply(commitWaits.confirmedAt())));
         }
         delays.forEach(
                 (topic, each) -> all.add(new Habit(Kind.DELAY, topic, each.normal(), day.apply(each.confirmedAt()))));
@@ -110,6 +115,8 @@ final class Habits {
                 commitWaits = usual;
                 waitsWhileFetching = usual;
             }
+            case RARE_COMMIT ->
+                committed(habit.length().toMillis(), habit.length().toMillis(), false, confirmedAt);
             case DELAY -> put(delays, habit.topic(), UsualDelay.withNormal(habit.length(), confirmedAt));
             case TRANSACTIONS -> put(transactions, habit.topic(), usual);
         }
