@@ -17,6 +17,7 @@ final class KnownPlans {
             "crashes-with-progress:997", // another gateway still lists the crashed members
             "global-probed:157", // a restarted proxy only knows the global table of an instance
             "hang-falls-silent:725", // a gateway starts between the last commit and the last heartbeat
+            "hang-leaves-a:30027", // the member leaves before a new gateway has asked for its offsets
             "idle-lost-coordinator:556", // a gateway has seen neither a member's fetches nor its lookups
             "job-returns:774", // a restarted proxy that may not ask exports the partitions of a job
             "job-returns:65747", // a paused viewer misses a whole run

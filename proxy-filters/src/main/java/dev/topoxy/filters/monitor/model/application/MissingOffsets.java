@@ -63,12 +63,14 @@ final class MissingOffsets {
                 .collect(Collectors.toSet());
     }
 
-    /** A plain consumer that has left without a trace was a tool or a job. */
+    /** A plain consumer that has left without a trace was a tool or a job, unless it had joined before Topoxy looked. */
     private boolean hasUnknownPartitions() {
         Membership membership = group.application().membership();
         return group.hasMembers()
                 ? membership.members().stream().anyMatch(MissingOffsets::mayRead)
-                : membership.kind().equals(Optional.of(GroupKind.STREAMS));
+                : membership.kind().equals(Optional.of(GroupKind.STREAMS))
+                        || group.application().memberHistory().runs().stream()
+                                .anyMatch(run -> run.start().equals(Instant.EPOCH));
     }
 
     /** Returns false for a member that is known to have nothing to read. */
