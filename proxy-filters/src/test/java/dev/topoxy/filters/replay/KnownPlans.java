@@ -28,6 +28,7 @@ final class KnownPlans {
             "long-transaction-timeout:167", // a restart, when no member has ever joined
             "long-transaction-timeout:664", // only its problems are left of an application
             "lost-cluster:966", // a gateway starts during an outage
+            "lost-coordinator:27495", // the only proxy that sees the outage restarts
             "missing-input-b:272", // a loop ends and returns shortly before the recovery
             "open-transaction:877", // the transaction was open before the proxy started
             "ordinary-transactional:817", // the commit after a timeout passes another gateway

@@ -55,7 +55,7 @@ final class ApplicationAssessment {
             return ApplicationState.CUT_OFF;
         } else if (hangs()) {
             return ApplicationState.HANGING;
-        } else if (mayHang()) {
+        } else if (mayHang() || mayBeCutOff()) {
             return ApplicationState.UNKNOWN;
         } else if (isInPause()) {
             return ApplicationState.BETWEEN_RUNS;
@@ -105,6 +105,19 @@ final class ApplicationAssessment {
     /** Returns the wait for a broker that explains why its members are silent. */
     Optional<BrokerWait> brokerWait() {
         return hasLeft() ? Optional.empty() : BrokerWait.of(application, goneSince());
+    }
+
+    /** Its process ran during an outage, and is still connected, or the proxy that would see the end has restarted. */
+    private boolean mayBeCutOff() {
+        return !hasLeft()
+                && hasOutlivedMembers()
+                && application
+                        .activity()
+                        .lastOutage()
+                        .filter(outage -> outage.to().isAfter(goneSince()))
+                        .filter(outage -> Advice.isConnected(application, member -> true)
+                                || !application.obstacles().haveEndedSince(outage.to()))
+                        .isPresent();
     }
 
     /** Some clients leave when they hang, and others fall silent. */
