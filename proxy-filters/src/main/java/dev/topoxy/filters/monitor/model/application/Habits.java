@@ -44,7 +44,8 @@ final class Habits {
 
     /** Notes for how long records had waited for a commit, while they were read and while they were fetched. */
     void committed(long whileReading, long whileFetching, boolean wasBlocked, long now) {
-        if (wasBlocked) {
+        // Before a rhythm is known, a long wait may be that rhythm.
+        if (wasBlocked && commitWaits.isKnown()) {
             commitWaits = commitWaits.afterIncident(whileReading, now);
             waitsWhileFetching = waitsWhileFetching.afterIncident(whileFetching, now);
         } else {
@@ -88,11 +89,11 @@ final class Habits {
         List<Habit> all = new ArrayList<>();
         CommitRhythm rhythm = rhythm();
         Duration interval = rhythm.isKnown() ? rounded(rhythm.interval()) : Duration.ZERO;
-        Duration longest = rounded(rhythm.waitWhileFetching());
+        Duration longest = rounded(rhythm.isKnown() ? rhythm.waitWhileFetching() : commitWaits.longest());
         if (rhythm.isKnown()) {
             all.add(new Habit(Kind.COMMITS, "", interval, day.apply(commitWaits.confirmedAt())));
         }
-        if (rhythm.isRare() && longest.compareTo(interval) > 0) {
+        if (longest.compareTo(Patience.BLOCKED.orLonger(interval)) > 0) {
             all.add(new Habit(Kind.RARE_COMMIT, "", longest, day.apply(commitWaits.confirmedAt())));
         }
         delays.forEach(
@@ -103,8 +104,8 @@ final class Habits {
     }
 
     private static Duration rounded(Duration length) {
-        Duration step = Patience.COMMIT.duration();
-        return step.multipliedBy(length.plus(step.dividedBy(2)).dividedBy(step));
+        long step = Patience.COMMIT.duration().toMillis();
+        return Duration.ofMillis((length.toMillis() + step / 2) / step * step);
     }
 
     void restore(Habit habit, Uptime now) {

@@ -302,7 +302,7 @@ final class PartitionFigures {
                 && progress.ends().at(commitDue() - delay.toMillis()) - progress.firstEnd() > Position.LIKELY_MARKERS;
     }
 
-    /** Returns whether no delay is known yet, and the backlog has kept its size since it was first seen. */
+    /** Returns whether no delay is known yet, and the backlog has kept its size while the group was seen to advance. */
     boolean mayBeConstantDelay() {
         if (normalDelay().isPresent() || !memberAdvances() || progress.offset() < 0) {
             return false;
@@ -311,8 +311,8 @@ final class PartitionFigures {
         long end = progress.advancedAt() == Uptime.NEVER || fetchesShowProgress()
                 ? readableEnd()
                 : (long) progress.ends().at(progress.advancedAt());
-        long arrived = Math.max(0, end - progress.firstEnd());
-        long processed = Math.max(0, progress.offset() - progress.firstOffset());
+        long arrived = Math.max(0, end - progress.baseEnd());
+        long processed = Math.max(0, progress.offset() - progress.baseOffset());
         double perSecond = Math.max(
                 growthPerSecond(Patience.WAITING.duration().toMillis()).orElse(0),
                 progressPerSecond().orElse(0));

@@ -53,7 +53,8 @@ final class PartitionProgress {
     /** Whether a query has found the first position, which the group may have reached long before. */
     private boolean isFirstPositionOld;
 
-    private long firstOffset = -1;
+    private long baseOffset = -1;
+    private long baseEnd = -1;
     private Move lastMove = Move.NONE;
     private long movedAt = Uptime.NEVER;
     private long advancedAt = Uptime.NEVER;
@@ -167,6 +168,7 @@ final class PartitionProgress {
     /** Notes the end of a stall, whose time says nothing about how fast the group catches up. */
     void resume() {
         measureAnew();
+        baseOffset = -1;
         lateTime = lateTime.afterReturn();
     }
 
@@ -191,7 +193,10 @@ final class PartitionProgress {
             positions.add(movedAt, offset);
         }
         firstEnd = firstEnd < 0 ? log.end() : firstEnd;
-        firstOffset = firstOffset < 0 ? offset : firstOffset;
+        if (baseOffset < 0) {
+            baseOffset = offset;
+            baseEnd = log.end();
+        }
         long knownAt = group.now().toMillis(log.knownAt());
         ends.add(Math.max(knownAt, ends.lastTime()), log.readableEnd());
         ends.forgetBefore(Math.min(knownAt - WINDOW_MS, ends.timeAbove(offset, knownAt)));
@@ -284,9 +289,14 @@ final class PartitionProgress {
                 : OptionalLong.empty();
     }
 
-    /** Returns the position of the group when it was first seen. */
-    long firstOffset() {
-        return firstOffset;
+    /** Returns the position of the group when it was first seen, or after its last stall. */
+    long baseOffset() {
+        return baseOffset;
+    }
+
+    /** Returns the end of the log at that time. */
+    long baseEnd() {
+        return baseEnd;
     }
 
     /** Returns whether the group has not got past the records that were there when the log was first seen. */
