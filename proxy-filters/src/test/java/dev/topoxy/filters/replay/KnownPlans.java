@@ -16,11 +16,14 @@ final class KnownPlans {
             "commits-5min:76830", // a restart when the real interval was seen once
             "crashes-with-progress:997", // another gateway still lists the crashed members
             "global-probed:157", // a restarted proxy only knows the global table of an instance
+            "global-table:84180", // a new gateway has never heard the paused one that carries a restore
             "hang-falls-silent:725", // a gateway starts between the last commit and the last heartbeat
             "hang-leaves-a:30027", // the member leaves before a new gateway has asked for its offsets
             "idle-lost-coordinator:556", // a gateway has seen neither a member's fetches nor its lookups
             "job-returns:774", // a restarted proxy that may not ask exports the partitions of a job
             "job-returns:65747", // a paused viewer misses a whole run
+            "job-stays-away:24817", // a stop that is no longer confirmed outlasts its declared limit
+            "js-slow-handler:71970", // a client returns through gateways that do not know it
             "killed-in-outage:434", // no client shows a new gateway that the brokers are back
             "large-record-b:144", // one partition advances, and another has not since the proxy started
             "long-rolling-restart:584", // a new gateway has not seen the members that wait for a rebalance
@@ -47,6 +50,10 @@ final class KnownPlans {
             "static-member-crashes:389"); // all that waited during a pause has the same time
 
     private static final List<Excuse> EXCUSES = List.of(
+            new Excuse(
+                    Seed.parse("hang-falls-silent:22997"),
+                    Gap.NO_ANSWER,
+                    "The member falls silent before the new proxy has learned of it."),
             new Excuse(
                     Seed.parse("rdkafka-hangs:949"),
                     Gap.NO_ANSWER,

@@ -222,7 +222,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, Norm norm, Instant 
 
     private boolean isIgnored(Entry entry) {
         Problem problem = entry.problem;
-        Duration lasted = Duration.between(problem.since(), entry.last);
+        Duration lasted = Duration.between(problem.since(), entry.foundAt);
         return norm.ignores(problem.kind())
                 || (problem.kind() == Kind.STOPPED
                         && norm.maxStopped()

@@ -81,12 +81,12 @@ public final class ProblemTracker {
         String name = application.name();
         ProblemHistory before = history(name);
         boolean catchingUp = Diagnosis.followsPause(application);
-        boolean isCutOff = before.entries().stream().anyMatch(ProblemTracker::mayStillBeCutOff);
+        boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
         boolean recovers = !before.isEmpty() && Diagnosis.isWorking(application);
         workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
         ProblemHistory after = before.after(
                 found.stream()
-                        .filter(problem -> !isCutOff || problem.kind() != Kind.STOPPED)
+                        .filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)
                         .map(problem -> backdated(problem, application))
 
                         // An event is no illusion of the pause, and may be over before the others are reported again.
@@ -156,7 +156,7 @@ public final class ProblemTracker {
                         || offsets.lag().orElse(-1) == 0;
             case NO_PROGRESS -> isStopped || isOutdated || hasAdvanced(entry, offsets);
             case BROKER_UNAVAILABLE ->
-                !mayStillBeCutOff(entry)
+                !mayLookStopped(entry)
                         && (isStopped
                                 || application
                                         .obstacles()
@@ -174,10 +174,11 @@ public final class ProblemTracker {
                 .isPresent();
     }
 
-    /** An outage may have lasted until this proxy started. Clients then need a while to return, and look stopped. */
-    private static boolean mayStillBeCutOff(Entry entry) {
+    /** An outage or a restore may have lasted until this proxy started. Clients then need a while to join. */
+    private static boolean mayLookStopped(Entry entry) {
         return entry.origin() == Origin.RESTORED
-                && entry.problem().kind() == Kind.BROKER_UNAVAILABLE
+                && List.of(Kind.BROKER_UNAVAILABLE, Kind.RESTORING)
+                        .contains(entry.problem().kind())
                 && !Patience.OUTAGE.isOverAfter(entry.missedFor());
     }
 

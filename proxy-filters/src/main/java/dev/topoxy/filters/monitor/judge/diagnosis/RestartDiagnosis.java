@@ -184,7 +184,9 @@ final class RestartDiagnosis {
 
     /** A plain consumer that leaves after a short time may be a job that has done its work. */
     private boolean hasFailed(Run run) {
-        boolean killed = run.leavesOnClose() && run.left().isEmpty();
+        // A client that has outlived a membership before may have returned again, through another gateway.
+        boolean killed =
+                run.leavesOnClose() && run.left().isEmpty() && run.joined().equals(run.start());
         boolean isShort = run.client().thread().isPresent() && !Patience.SHORT_RUN.isOverAfter(run.length());
         return mayHaveFailed(run) && (killed || isShort || isReplacedThread(run));
     }
