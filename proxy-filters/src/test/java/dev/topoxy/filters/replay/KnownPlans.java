@@ -15,6 +15,8 @@ final class KnownPlans {
             "commits-5min:66830", // a restart when only a wait is known that a rebalance has cut short
             "commits-5min:76830", // a restart when the real interval was seen once
             "crashes-with-progress:997", // another gateway still lists the crashed members
+            "delay-10min:65385", // restarts before the first record is due
+            "delay-sparse:68730", // restarts while the only records wait
             "global-probed:157", // a restarted proxy only knows the global table of an instance
             "global-table:84180", // a new gateway has never heard the paused one that carries a restore
             "hang-falls-silent:725", // a gateway starts between the last commit and the last heartbeat
@@ -32,11 +34,13 @@ final class KnownPlans {
             "long-transaction-timeout:664", // only its problems are left of an application
             "lost-cluster:966", // a gateway starts during an outage
             "lost-coordinator:27495", // the only proxy that sees the outage restarts
+            "missing-input-a:20439", // a pause while a restored problem is ending
             "missing-input-b:272", // a loop ends and returns shortly before the recovery
             "open-transaction:877", // the transaction was open before the proxy started
             "ordinary-transactional:817", // the commit after a timeout passes another gateway
             "oversized-result:436", // a paused gateway holds back the end of a changelog
             "paused-streams:190", // a short pause of the sidecar looks like a slow broker
+            "paused-streams:66884", // a new gateway sees fetches, and only commits of the same offset
             "poison-restarts-b:171", // a new sidecar has not heard the others yet
             "poison-threads-a:887", // the next thread joins through another gateway
             "reset-tool:880", // a restart near the reset
@@ -50,6 +54,10 @@ final class KnownPlans {
             "static-member-crashes:389"); // all that waited during a pause has the same time
 
     private static final List<Excuse> EXCUSES = List.of(
+            new Excuse(
+                    Seed.parse("js-throws:47889"),
+                    Gap.ENDED_BY_RESTART,
+                    "The sidecar crashes 23 s after naming the loop, and is unknown until it has seen it again."),
             new Excuse(
                     Seed.parse("hang-falls-silent:22997"),
                     Gap.NO_ANSWER,

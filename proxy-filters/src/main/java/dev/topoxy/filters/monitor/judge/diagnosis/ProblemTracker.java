@@ -83,7 +83,11 @@ public final class ProblemTracker {
         boolean catchingUp = Diagnosis.followsPause(application);
         boolean looksStopped = before.entries().stream().anyMatch(ProblemTracker::mayLookStopped);
         boolean recovers = !before.isEmpty() && Diagnosis.isWorking(application);
-        workingSince.compute(name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
+        // A gap in what this proxy sees does not undo a recovery.
+        if (!found.isEmpty() || (!catchingUp && application.observed().isComplete())) {
+            workingSince.compute(
+                    name, since -> recovers ? Objects.requireNonNullElse(since, application.time()) : null);
+        }
         ProblemHistory after = before.after(
                 found.stream()
                         .filter(problem -> !looksStopped || problem.kind() != Kind.STOPPED)

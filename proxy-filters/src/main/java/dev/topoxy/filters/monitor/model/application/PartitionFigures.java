@@ -109,7 +109,15 @@ final class PartitionFigures {
         return group.commits()
                 && (rhythm.isRare() || !rhythm.isKnown())
                 && partition.isFetched(group)
-                && stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+                && stalled().compareTo(rhythm.blockedAfter(true)) < 0
+                && !hasCommittedInPlace();
+    }
+
+    /** Returns whether the group has committed the same offset again, although records had waited for a while. */
+    private boolean hasCommittedInPlace() {
+        return progress.holds(Condition.WAITING)
+                && steady(group.lastCommitOfReader(facts))
+                        > progress.since(Condition.WAITING) + rhythm.interval().toMillis();
     }
 
     /** Returns whether its member commits, or fetches new records and may not be due to commit them. */
