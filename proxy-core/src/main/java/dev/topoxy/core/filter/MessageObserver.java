@@ -1,5 +1,7 @@
 package dev.topoxy.core.filter;
 
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
@@ -17,4 +19,19 @@ public non-sealed interface MessageObserver<Q extends ApiMessage, R extends ApiM
      * @param client the sender, and the API version that it has used
      */
     void observe(Q request, R response, AuthorizableRequestContext client);
+
+    /** Returns an observer that passes each request of an API and its response to an action. */
+    static <Q extends ApiMessage, R extends ApiMessage> MessageObserver<Q, R> of(ApiKeys api, BiConsumer<Q, R> action) {
+        return new MessageObserver<>() {
+            @Override
+            public ApiKeys apiKey() {
+                return api;
+            }
+
+            @Override
+            public void observe(Q request, R response, AuthorizableRequestContext client) {
+                action.accept(request, response);
+            }
+        };
+    }
 }

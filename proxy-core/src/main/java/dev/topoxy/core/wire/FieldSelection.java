@@ -1,5 +1,6 @@
 package dev.topoxy.core.wire;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -36,6 +37,10 @@ public final class FieldSelection {
         return new FieldSelection(api, inRequest, inResponse);
     }
 
+    public static Builder builder(ApiKeys api) {
+        return new Builder(api);
+    }
+
     public ApiKeys api() {
         return api;
     }
@@ -47,5 +52,37 @@ public final class FieldSelection {
     /** Returns the fields of one direction as a set of bits. Combine several with {@code |} for a {@link FieldReader}. */
     public long bits(boolean ofRequest) {
         return ofRequest ? inRequest : inResponse;
+    }
+
+    /** Selects each field that it returns, so that an observer names its fields only once. */
+    public static final class Builder {
+
+        private final ApiKeys api;
+        private final List<Field> fields = new ArrayList<>();
+
+        private Builder(ApiKeys api) {
+            this.api = api;
+        }
+
+        public Field request(String path) {
+            return select(Field.inRequest(api, path));
+        }
+
+        public Field response(String path) {
+            return select(Field.inResponse(api, path));
+        }
+
+        private Field select(Field field) {
+            fields.add(field);
+            return field;
+        }
+
+        public List<Field> fields() {
+            return List.copyOf(fields);
+        }
+
+        public FieldSelection build() {
+            return of(fields);
+        }
     }
 }

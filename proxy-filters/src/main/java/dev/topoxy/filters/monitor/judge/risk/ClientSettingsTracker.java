@@ -1,9 +1,8 @@
 package dev.topoxy.filters.monitor.judge.risk;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
@@ -23,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Learns the {@link ClientSettings} of applications from their traffic, and shares them with other proxies. Thread-safe. */
-public final class ClientSettingsTracker implements Feature {
+public final class ClientSettingsTracker implements ObservingFeature {
 
     private static final Duration EXPIRY = Duration.ofDays(14);
 
@@ -75,11 +74,6 @@ public final class ClientSettingsTracker implements Feature {
                         id,
                         known ->
                                 ClientSettings.created(saved.topics).and(known == null ? ClientSettings.NONE : known)));
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     @Override

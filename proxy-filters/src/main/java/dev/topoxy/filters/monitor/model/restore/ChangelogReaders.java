@@ -1,9 +1,8 @@
 package dev.topoxy.filters.monitor.model.restore;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
@@ -23,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Follows the restore consumers and global consumers of a cluster, and shares them with other proxies. Thread-safe. */
-public final class ChangelogReaders implements Feature {
+public final class ChangelogReaders implements ObservingFeature {
 
     private record Group(List<TrackedReader> open, GroupReaders closed) {
         static final Group NONE = new Group(List.of(), GroupReaders.NONE);
@@ -53,11 +52,6 @@ public final class ChangelogReaders implements Feature {
                 GroupReaders.class,
                 id -> Optional.of(of(id).closed(clock.instant())).filter(known -> !known.equals(GroupReaders.NONE)),
                 (id, saved, savedAt) -> beforeRestart.tryPutQuietly(id, saved.withoutProxy()));
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     @Override

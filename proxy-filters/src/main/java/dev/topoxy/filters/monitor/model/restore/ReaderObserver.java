@@ -29,33 +29,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Feeds the {@link TrackedReader} of one connection. */
 final class ReaderObserver implements FieldObserver {
-    private static final Field ASKED_NAME = Field.inRequest(ApiKeys.FETCH, "topics.topic");
-    private static final Field ASKED_ID = Field.inRequest(ApiKeys.FETCH, "topics.topic_id");
-    private static final Field ASKED = Field.inRequest(ApiKeys.FETCH, "topics.partitions");
-    private static final Field ASKED_NUMBER = Field.inRequest(ApiKeys.FETCH, "topics.partitions.partition");
-    private static final Field POSITION = Field.inRequest(ApiKeys.FETCH, "topics.partitions.fetch_offset");
-    private static final Field NAME = response("topic");
-    private static final Field ID = response("topic_id");
-    private static final Field SERVED = response("partitions");
-    private static final Field NUMBER = response("partitions.partition_index");
-    private static final Field ERROR = response("partitions.error_code");
-    private static final Field END = response("partitions.high_watermark");
-    private static final Field START = response("partitions.log_start_offset");
-    private static final Field OTHER_REPLICA = response("partitions.preferred_read_replica");
-    private static final FieldSelection FIELDS = FieldSelection.of(
-            ASKED_NAME,
-            ASKED_ID,
-            ASKED,
-            ASKED_NUMBER,
-            POSITION,
-            NAME,
-            ID,
-            SERVED,
-            NUMBER,
-            ERROR,
-            END,
-            START,
-            OTHER_REPLICA);
+    private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
+    private static final Field ASKED_NAME = FETCH.request("topics.topic");
+    private static final Field ASKED_ID = FETCH.request("topics.topic_id");
+    private static final Field ASKED = FETCH.request("topics.partitions");
+    private static final Field ASKED_NUMBER = FETCH.request("topics.partitions.partition");
+    private static final Field POSITION = FETCH.request("topics.partitions.fetch_offset");
+    private static final Field NAME = FETCH.response("responses.topic");
+    private static final Field ID = FETCH.response("responses.topic_id");
+    private static final Field SERVED = FETCH.response("responses.partitions");
+    private static final Field NUMBER = FETCH.response("responses.partitions.partition_index");
+    private static final Field ERROR = FETCH.response("responses.partitions.error_code");
+    private static final Field END = FETCH.response("responses.partitions.high_watermark");
+    private static final Field START = FETCH.response("responses.partitions.log_start_offset");
+    private static final Field OTHER_REPLICA = FETCH.response("responses.partitions.preferred_read_replica");
+    private static final FieldSelection FIELDS = FETCH.build();
 
     private static final Pattern CLIENT_ID =
             Pattern.compile("(.+?)-(?:(StreamThread|StateUpdater)-(\\d{1,9})-.+|global-consumer)");
@@ -82,10 +70,6 @@ final class ReaderObserver implements FieldObserver {
         this.names = names;
         this.connection = connection;
         this.link = link;
-    }
-
-    private static Field response(String path) {
-        return Field.inResponse(ApiKeys.FETCH, "responses." + path);
     }
 
     List<Observer> all() {

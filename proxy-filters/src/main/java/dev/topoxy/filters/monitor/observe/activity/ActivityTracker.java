@@ -2,9 +2,8 @@ package dev.topoxy.filters.monitor.observe.activity;
 
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
@@ -27,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Measures what the connections of applications at this proxy wait for. Only {@link #waits} is thread-safe. */
-public final class ActivityTracker implements Feature {
+public final class ActivityTracker implements ObservingFeature {
 
     /** The samples of about a minute make up a {@link BrokerTime}. */
     private static final int SAMPLES_PER_BROKER = 12;
@@ -73,11 +72,6 @@ public final class ActivityTracker implements Feature {
         groups = new BoundedMap<>(share);
         lost = new BoundedMap<>(share.part(HeapPart.LOST_CONNECTIONS));
         sampledAt = nanoTime.getAsLong();
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 
 import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.wire.Field;
+import dev.topoxy.core.wire.FieldSelection;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,36 +15,23 @@ import org.jspecify.annotations.Nullable;
  * so its response is due at once. And a consumer that goes back to the same offset twice in a row fetches in a loop.
  */
 final class FetchOffsetObserver extends RequestObserver {
-    private static final Field MIN_BYTES = request("min_bytes");
-    private static final Field ISOLATION = request("isolation_level");
-    private static final Field WANTED_TOPIC = request("topics.topic");
-    private static final Field WANTED_TOPIC_ID = request("topics.topic_id");
-    private static final Field WANTED = request("topics.partitions");
-    private static final Field WANTED_NUMBER = request("topics.partitions.partition");
-    private static final Field WANTED_OFFSET = request("topics.partitions.fetch_offset");
-    private static final Field TOPIC = response("responses.topic");
-    private static final Field TOPIC_ID = response("responses.topic_id");
-    private static final Field PARTITIONS = response("responses.partitions");
-    private static final Field NUMBER = response("responses.partitions.partition_index");
-    private static final Field END = response("responses.partitions.high_watermark");
-    private static final Field LAST_STABLE = response("responses.partitions.last_stable_offset");
-    private static final Field RECORDS = response("responses.partitions.records");
+    private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
+    private static final Field MIN_BYTES = FETCH.request("min_bytes");
+    private static final Field ISOLATION = FETCH.request("isolation_level");
+    private static final Field WANTED_TOPIC = FETCH.request("topics.topic");
+    private static final Field WANTED_TOPIC_ID = FETCH.request("topics.topic_id");
+    private static final Field WANTED = FETCH.request("topics.partitions");
+    private static final Field WANTED_NUMBER = FETCH.request("topics.partitions.partition");
+    private static final Field WANTED_OFFSET = FETCH.request("topics.partitions.fetch_offset");
+    private static final Field TOPIC = FETCH.response("responses.topic");
+    private static final Field TOPIC_ID = FETCH.response("responses.topic_id");
+    private static final Field PARTITIONS = FETCH.response("responses.partitions");
+    private static final Field NUMBER = FETCH.response("responses.partitions.partition_index");
+    private static final Field END = FETCH.response("responses.partitions.high_watermark");
+    private static final Field LAST_STABLE = FETCH.response("responses.partitions.last_stable_offset");
+    private static final Field RECORDS = FETCH.response("responses.partitions.records");
 
-    static final List<Field> FIELDS = List.of(
-            MIN_BYTES,
-            ISOLATION,
-            WANTED_TOPIC,
-            WANTED_TOPIC_ID,
-            WANTED,
-            WANTED_NUMBER,
-            WANTED_OFFSET,
-            TOPIC,
-            TOPIC_ID,
-            PARTITIONS,
-            NUMBER,
-            END,
-            LAST_STABLE,
-            RECORDS);
+    static final List<Field> FIELDS = FETCH.fields();
 
     /** Partitions that share a slot displace each other, which only loses evidence. A prime spreads them best. */
     private static final int SLOTS = 17;
@@ -67,14 +55,6 @@ final class FetchOffsetObserver extends RequestObserver {
 
     FetchOffsetObserver(Api api, MeasuredConnection connection) {
         super(api, connection);
-    }
-
-    private static Field request(String path) {
-        return Field.inRequest(ApiKeys.FETCH, path);
-    }
-
-    private static Field response(String path) {
-        return Field.inResponse(ApiKeys.FETCH, path);
     }
 
     @Override

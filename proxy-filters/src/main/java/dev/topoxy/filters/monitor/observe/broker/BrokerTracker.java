@@ -2,9 +2,8 @@ package dev.topoxy.filters.monitor.observe.broker;
 
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.traffic.Attribution;
@@ -31,7 +30,7 @@ import java.util.stream.Collectors;
  *   <li>It is down if the cluster does not list it, although it is unreachable or has replicas, until it is listed again.
  * </ol>
  */
-public final class BrokerTracker implements Feature {
+public final class BrokerTracker implements ObservingFeature {
 
     /** Clients that need a broker try to connect more often, and ask for their leaders each time. */
     private static final Duration RETRY = Duration.ofMinutes(1);
@@ -71,11 +70,6 @@ public final class BrokerTracker implements Feature {
         this.clock = clock;
         stalls = new StallLog(clock::nanoTime);
         referrals = new BoundedMap<>(share, REMOVAL, clock::nanoTime);
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     /** A connection only gets observers after the broker has responded to its client. */

@@ -2,10 +2,9 @@ package dev.topoxy.filters.monitor.observe.group;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.MemberEvent.Accepted;
@@ -44,7 +43,7 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the plain consumers that use {@code group.protocol=consumer}, and those of share groups. */
-public final class ConsumerGroups implements Feature {
+public final class ConsumerGroups implements ObservingFeature {
 
     private static final int DESCRIBE_VERSION = 1;
 
@@ -55,11 +54,6 @@ public final class ConsumerGroups implements Feature {
     public ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<String>> topicNames) {
         this.groups = groups;
         this.topicNames = topicNames;
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     @Override

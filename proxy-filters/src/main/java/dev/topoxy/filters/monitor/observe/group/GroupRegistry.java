@@ -1,9 +1,9 @@
 package dev.topoxy.filters.monitor.observe.group;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
+import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.AcceptedMembers;
 import dev.topoxy.filters.group.ClassicLayout;
@@ -26,6 +26,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The members and rebalances of one cluster's groups, with all protocols. It learns them from {@link MemberEvent}s, and
@@ -34,7 +38,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe; no method blocks.
  */
-public final class GroupRegistry implements Feature {
+public final class GroupRegistry implements ObservingFeature {
 
     /**
      * A partial topology may use at most the heap share divided by this number. A larger one would evict too many
@@ -69,13 +73,17 @@ public final class GroupRegistry implements Feature {
     }
 
     @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
+    public List<Observer> observers(ClientConnection connection) {
+        return List.of(
+                new StreamsObserver(connection.id(), this::record),
+                MessageObserver.of(ApiKeys.DELETE_GROUPS, this::removeDeleted));
     }
 
-    @Override
-    public List<Observer> observers(ClientConnection connection) {
-        return List.of(new StreamsObserver(connection.id(), this::record), new DeletionObserver(memberships::remove));
+    private void removeDeleted(DeleteGroupsRequestData request, DeleteGroupsResponseData response) {
+        response.results().stream()
+                .filter(result -> result.errorCode() == Errors.NONE.code()
+                        || result.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
+                .forEach(result -> memberships.remove(result.groupId()));
     }
 
     /** Records what a coordinator has said about a member. */

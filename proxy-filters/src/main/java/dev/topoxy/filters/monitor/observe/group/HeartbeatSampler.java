@@ -32,7 +32,7 @@ public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMe
             List.of(ApiKeys.HEARTBEAT, ApiKeys.CONSUMER_GROUP_HEARTBEAT, ApiKeys.SHARE_GROUP_HEARTBEAT);
 
     /** What the heartbeats of all protocols have in common. */
-    private record Heartbeat(String groupId, String memberId, int epoch, boolean isAccepted) {}
+    private record Heartbeat(Protocol protocol, String groupId, String memberId, int epoch, boolean isAccepted) {}
 
     private final ApiKeys api;
     private final ConnectionId connection;
@@ -78,18 +78,10 @@ public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMe
         Heartbeat heartbeat = read(request, response);
         if (heartbeat.isAccepted && !heartbeat.memberId.isEmpty()) {
             dueNanos = nanoTime.getAsLong() + interval.toNanos();
-            Origin origin =
-                    new Origin(heartbeat.groupId, heartbeat.memberId, protocol(), connection, Client.of(client));
+            Origin origin = new Origin(
+                    heartbeat.groupId, heartbeat.memberId, heartbeat.protocol, connection, Client.of(client));
             listener.accept(MemberEvent.Accepted.alive(origin, heartbeat.epoch));
         }
-    }
-
-    private Protocol protocol() {
-        return switch (api) {
-            case HEARTBEAT -> Protocol.CLASSIC;
-            case CONSUMER_GROUP_HEARTBEAT -> Protocol.CONSUMER;
-            default -> Protocol.SHARE;
-        };
     }
 
     private static Heartbeat read(ApiMessage request, ApiMessage response) {
@@ -97,18 +89,18 @@ public final class HeartbeatSampler implements MessageObserver<ApiMessage, ApiMe
             // Coordinators check the member before they report a rebalance.
             Errors error = Errors.forCode(((HeartbeatResponseData) response).errorCode());
             boolean isMember = error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS;
-            return new Heartbeat(sent.groupId(), sent.memberId(), sent.generationId(), isMember);
+            return new Heartbeat(Protocol.CLASSIC, sent.groupId(), sent.memberId(), sent.generationId(), isMember);
         }
         if (request instanceof ConsumerGroupHeartbeatRequestData sent) {
             short error = ((ConsumerGroupHeartbeatResponseData) response).errorCode();
-            return withEpoch(sent.groupId(), sent.memberId(), sent.memberEpoch(), error);
+            return withEpoch(Protocol.CONSUMER, sent.groupId(), sent.memberId(), sent.memberEpoch(), error);
         }
         ShareGroupHeartbeatRequestData sent = (ShareGroupHeartbeatRequestData) request;
         short error = ((ShareGroupHeartbeatResponseData) response).errorCode();
-        return withEpoch(sent.groupId(), sent.memberId(), sent.memberEpoch(), error);
+        return withEpoch(Protocol.SHARE, sent.groupId(), sent.memberId(), sent.memberEpoch(), error);
     }
 
-    private static Heartbeat withEpoch(String groupId, String memberId, int epoch, short error) {
-        return new Heartbeat(groupId, memberId, epoch, epoch >= 0 && error == Errors.NONE.code());
+    private static Heartbeat withEpoch(Protocol protocol, String groupId, String memberId, int epoch, short error) {
+        return new Heartbeat(protocol, groupId, memberId, epoch, epoch >= 0 && error == Errors.NONE.code());
     }
 }

@@ -1,9 +1,8 @@
 package dev.topoxy.filters.monitor.observe.group;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Roster;
 import dev.topoxy.filters.group.StreamsObserver;
@@ -15,11 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Runs a {@link RosterQuery} for the members of streams groups. It must come after the registry. */
-public record StreamsRosters(GroupRegistry groups) implements Feature {
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
-    }
+public record StreamsRosters(GroupRegistry groups) implements ObservingFeature {
 
     @Override
     public List<Observer> observers(ClientConnection connection) {

@@ -22,52 +22,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchObserver implements FieldObserver {
 
-    private static final Field ISOLATION = request("isolation_level");
-    private static final Field EPOCH = request("session_epoch");
-    private static final Field TOPICS = request("topics");
-    private static final Field WANTED_TOPIC = request("topics.topic");
-    private static final Field WANTED_TOPIC_ID = request("topics.topic_id");
-    private static final Field WANTED = request("topics.partitions");
-    private static final Field WANTED_NUMBER = request("topics.partitions.partition");
-    private static final Field WANTED_OFFSET = request("topics.partitions.fetch_offset");
-    private static final Field FORGOTTEN_TOPIC = request("forgotten_topics_data.topic");
-    private static final Field FORGOTTEN_TOPIC_ID = request("forgotten_topics_data.topic_id");
-    private static final Field FORGOTTEN = request("forgotten_topics_data.partitions");
+    private static final FieldSelection.Builder FETCH = FieldSelection.builder(ApiKeys.FETCH);
+    private static final Field ISOLATION = FETCH.request("isolation_level");
+    private static final Field EPOCH = FETCH.request("session_epoch");
+    private static final Field TOPICS = FETCH.request("topics");
+    private static final Field WANTED_TOPIC = FETCH.request("topics.topic");
+    private static final Field WANTED_TOPIC_ID = FETCH.request("topics.topic_id");
+    private static final Field WANTED = FETCH.request("topics.partitions");
+    private static final Field WANTED_NUMBER = FETCH.request("topics.partitions.partition");
+    private static final Field WANTED_OFFSET = FETCH.request("topics.partitions.fetch_offset");
+    private static final Field FORGOTTEN_TOPIC = FETCH.request("forgotten_topics_data.topic");
+    private static final Field FORGOTTEN_TOPIC_ID = FETCH.request("forgotten_topics_data.topic_id");
+    private static final Field FORGOTTEN = FETCH.request("forgotten_topics_data.partitions");
 
-    private static final Field THROTTLE = response("throttle_time_ms");
-    private static final Field SESSION_ERROR = response("error_code");
-    private static final Field SESSION = response("session_id");
-    private static final Field TOPIC = response("responses.topic");
-    private static final Field TOPIC_ID = response("responses.topic_id");
-    private static final Field PARTITIONS = response("responses.partitions");
-    private static final Field NUMBER = response("responses.partitions.partition_index");
-    private static final Field ERROR = response("responses.partitions.error_code");
-    private static final Field END = response("responses.partitions.high_watermark");
-    private static final Field LAST_STABLE = response("responses.partitions.last_stable_offset");
-    private static final Field START = response("responses.partitions.log_start_offset");
-    private static final FieldSelection FIELDS = FieldSelection.of(
-            ISOLATION,
-            EPOCH,
-            TOPICS,
-            WANTED_TOPIC,
-            WANTED_TOPIC_ID,
-            WANTED,
-            WANTED_NUMBER,
-            WANTED_OFFSET,
-            FORGOTTEN_TOPIC,
-            FORGOTTEN_TOPIC_ID,
-            FORGOTTEN,
-            THROTTLE,
-            SESSION_ERROR,
-            SESSION,
-            TOPIC,
-            TOPIC_ID,
-            PARTITIONS,
-            NUMBER,
-            ERROR,
-            END,
-            LAST_STABLE,
-            START);
+    private static final Field THROTTLE = FETCH.response("throttle_time_ms");
+    private static final Field SESSION_ERROR = FETCH.response("error_code");
+    private static final Field SESSION = FETCH.response("session_id");
+    private static final Field TOPIC = FETCH.response("responses.topic");
+    private static final Field TOPIC_ID = FETCH.response("responses.topic_id");
+    private static final Field PARTITIONS = FETCH.response("responses.partitions");
+    private static final Field NUMBER = FETCH.response("responses.partitions.partition_index");
+    private static final Field ERROR = FETCH.response("responses.partitions.error_code");
+    private static final Field END = FETCH.response("responses.partitions.high_watermark");
+    private static final Field LAST_STABLE = FETCH.response("responses.partitions.last_stable_offset");
+    private static final Field START = FETCH.response("responses.partitions.log_start_offset");
+    private static final FieldSelection FIELDS = FETCH.build();
 
     private final OffsetTracker tracker;
     private final TopicNames names;
@@ -106,14 +85,6 @@ final class FetchObserver implements FieldObserver {
         this.connection = connection;
         this.link = link;
         this.groups = new ReaderGroups(tracker, link);
-    }
-
-    private static Field request(String path) {
-        return Field.inRequest(ApiKeys.FETCH, path);
-    }
-
-    private static Field response(String path) {
-        return Field.inResponse(ApiKeys.FETCH, path);
     }
 
     @Override

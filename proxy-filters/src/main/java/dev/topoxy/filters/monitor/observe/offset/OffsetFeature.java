@@ -1,9 +1,8 @@
 package dev.topoxy.filters.monitor.observe.offset;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.log.RateLimitedLog;
@@ -21,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** Feeds the {@link OffsetTracker} of a cluster from the traffic and from Topoxy's own queries. Thread-safe. */
-public final class OffsetFeature implements Feature, AutoCloseable {
+public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     private static final RateLimitedLog log =
             new RateLimitedLog(FeatureLoggers.of(OffsetFeature.class), Duration.ofHours(1));
@@ -54,11 +53,6 @@ public final class OffsetFeature implements Feature, AutoCloseable {
 
     public OffsetTracker tracker() {
         return tracker;
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection client) {
-        return List.of();
     }
 
     @Override

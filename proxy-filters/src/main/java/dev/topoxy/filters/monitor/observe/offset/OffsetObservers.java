@@ -42,17 +42,20 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
-/** Watches the small requests of one connection that set, return or delete offsets. Only what succeeded counts. */
-final class OffsetObservers {
+/**
+ * Watches the small requests of one connection that set, return or delete offsets. Only what succeeded counts.
+ *
+ * @param protocols gets the security protocol of each answered request
+ */
+record OffsetObservers(
+        OffsetTracker tracker,
+        PendingCommits pending,
+        Consumer<SecurityProtocol> protocols,
+        Traffic traffic,
+        ClientConnection connection,
+        Attribution.Link link) {
 
     private static final short OK = Errors.NONE.code();
-
-    private final OffsetTracker tracker;
-    private final PendingCommits pending;
-    private final Consumer<SecurityProtocol> protocols;
-    private final Traffic traffic;
-    private final ClientConnection connection;
-    private final Attribution.Link link;
 
     private final class Watch<Q extends ApiMessage, R extends ApiMessage> implements MessageObserver<Q, R> {
         private final ApiKeys api;
@@ -79,22 +82,6 @@ final class OffsetObservers {
             protocols.accept(client.securityProtocol());
             action.accept(request, response);
         }
-    }
-
-    /** Creates the observers. They pass the security protocol of each answered request to {@code protocols}. */
-    OffsetObservers(
-            OffsetTracker tracker,
-            PendingCommits pending,
-            Consumer<SecurityProtocol> protocols,
-            Traffic traffic,
-            ClientConnection connection,
-            Attribution.Link link) {
-        this.tracker = tracker;
-        this.pending = pending;
-        this.protocols = protocols;
-        this.traffic = traffic;
-        this.connection = connection;
-        this.link = link;
     }
 
     List<Observer> all() {

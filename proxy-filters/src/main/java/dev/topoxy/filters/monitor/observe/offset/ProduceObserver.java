@@ -14,13 +14,14 @@ import org.apache.kafka.common.protocol.Errors;
 /** Takes the growth of an application's output topics from the offsets that its records get. */
 final class ProduceObserver implements FieldObserver {
 
-    private static final Field TOPIC = response("responses.name");
-    private static final Field TOPIC_ID = response("responses.topic_id");
-    private static final Field PARTITIONS = response("responses.partition_responses");
-    private static final Field NUMBER = response("responses.partition_responses.index");
-    private static final Field ERROR = response("responses.partition_responses.error_code");
-    private static final Field OFFSET = response("responses.partition_responses.base_offset");
-    private static final FieldSelection FIELDS = FieldSelection.of(TOPIC, TOPIC_ID, PARTITIONS, NUMBER, ERROR, OFFSET);
+    private static final FieldSelection.Builder PRODUCE = FieldSelection.builder(ApiKeys.PRODUCE);
+    private static final Field TOPIC = PRODUCE.response("responses.name");
+    private static final Field TOPIC_ID = PRODUCE.response("responses.topic_id");
+    private static final Field PARTITIONS = PRODUCE.response("responses.partition_responses");
+    private static final Field NUMBER = PRODUCE.response("responses.partition_responses.index");
+    private static final Field ERROR = PRODUCE.response("responses.partition_responses.error_code");
+    private static final Field OFFSET = PRODUCE.response("responses.partition_responses.base_offset");
+    private static final FieldSelection FIELDS = PRODUCE.build();
 
     private final OffsetTracker tracker;
     private final TopicNames names;
@@ -33,10 +34,6 @@ final class ProduceObserver implements FieldObserver {
         this.names = names;
         this.link = link;
         this.groups = new ReaderGroups(tracker, link);
-    }
-
-    private static Field response(String path) {
-        return Field.inResponse(ApiKeys.PRODUCE, path);
     }
 
     @Override

@@ -7,9 +7,12 @@ import dev.topoxy.filters.monitor.observe.traffic.OpenTransactions.Producer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +133,19 @@ final class ConnectionTraffic {
             Failure.Target named = target.inTopic(name.orElse(topicId.toString()));
             store.failed(client, Failure.of(named, error.name(), message, source, time));
         });
+    }
+
+    /** Unlike the event for a rejected member, the response of the streams protocol says why. */
+    void heartbeatAnswered(StreamsGroupHeartbeatRequestData request, StreamsGroupHeartbeatResponseData response) {
+        // A member that leaves, or whose group was deleted, is not kept out.
+        boolean ending = request.memberEpoch() < 0
+                || (request.memberEpoch() > 0 && response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
+        if (response.errorCode() != Errors.NONE.code() && !ending) {
+            failed(
+                    Failure.Target.of(Operation.JOIN, request.groupId()),
+                    Errors.forCode(response.errorCode()),
+                    Objects.requireNonNullElse(response.errorMessage(), ""));
+        }
     }
 
     void loginFailed(Optional<String> claimedUser, Errors error, String message) {

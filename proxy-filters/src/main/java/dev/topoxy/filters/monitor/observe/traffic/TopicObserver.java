@@ -4,7 +4,6 @@ import dev.topoxy.core.filter.Exchange;
 import dev.topoxy.core.filter.FieldObserver;
 import dev.topoxy.core.wire.Field;
 import dev.topoxy.core.wire.FieldSelection;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -12,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Learns the names, ids and partition counts of topics from the responses of one API. */
-final class TopicObserver implements FieldObserver {
+record TopicObserver(Fields fields, TopicNames names, Attribution.Link link) implements FieldObserver {
     /** The topics of a Metadata request. Null asks for all. */
     static final Field ASKED = Field.inRequest(ApiKeys.METADATA, "topics");
 
@@ -30,29 +29,18 @@ final class TopicObserver implements FieldObserver {
             @Nullable Field lastPartition,
             FieldSelection selection) {
         static final List<Fields> ALL = List.of(
-                of(ApiKeys.METADATA, "partitions", null),
-                of(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, "partitions", "topics.partitions.partition_index"));
+                of(ApiKeys.METADATA, null), of(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, "topics.partitions.partition_index"));
 
-        private static Fields of(ApiKeys api, String countName, @Nullable String indexPath) {
+        private static Fields of(ApiKeys api, @Nullable String indexPath) {
             Field topics = Field.inResponse(api, "topics");
             Field name = Field.inResponse(api, "topics.name");
             Field id = Field.inResponse(api, "topics.topic_id");
             Field error = Field.inResponse(api, "topics.error_code");
-            Field count = Field.inResponse(api, "topics." + countName);
+            Field count = Field.inResponse(api, "topics.partitions");
             Field index = indexPath == null ? null : Field.inResponse(api, indexPath);
-            List<Field> all = new ArrayList<>(List.of(topics, name, id, error, count, index == null ? ASKED : index));
-            return new Fields(topics, name, id, error, count, index, FieldSelection.of(all));
+            FieldSelection all = FieldSelection.of(topics, name, id, error, count, index == null ? ASKED : index);
+            return new Fields(topics, name, id, error, count, index, all);
         }
-    }
-
-    private final Fields fields;
-    private final TopicNames names;
-    private final Attribution.Link link;
-
-    TopicObserver(Fields fields, TopicNames names, Attribution.Link link) {
-        this.fields = fields;
-        this.names = names;
-        this.link = link;
     }
 
     /** Returns whether a request asks for all topics of the cluster. */

@@ -2,11 +2,10 @@ package dev.topoxy.filters.monitor.observe.traffic;
 
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.LoginObserver;
 import dev.topoxy.core.filter.MessageObserver;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapPart;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.group.MemberEvent;
@@ -18,18 +17,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** Watches what the clients of one cluster do, and what brokers tell them. Thread-safe; no method blocks. */
-public final class Traffic implements Feature {
+public final class Traffic implements ObservingFeature {
     /** A member's claim to its name is renewed once in this time, and not with every heartbeat. */
     private static final long RENEWAL_SECONDS = 30;
 
@@ -77,18 +71,13 @@ public final class Traffic implements Feature {
     }
 
     @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
-    }
-
-    @Override
     public List<Observer> observers(ClientConnection connection) {
         ConnectionTraffic client = new ConnectionTraffic(this, connection);
         List<Observer> observers = new ArrayList<>();
         TopicObserver.Fields.ALL.forEach(fields -> observers.add(new TopicObserver(fields, names, client.link())));
         ResultFields.ALL.forEach(fields -> observers.add(new ResultObserver(fields, client)));
         observers.addAll(TransactionObservers.of(client));
-        observers.add(new RejectedHeartbeats(client));
+        observers.add(MessageObserver.of(ApiKeys.STREAMS_GROUP_HEARTBEAT, client::heartbeatAnswered));
         observers.add((LoginObserver) client::loginFailed);
         return observers;
     }
@@ -243,30 +232,5 @@ public final class Traffic implements Feature {
     /** Returns the latest clients that brokers have kept out, and that are not known to be members. */
     public List<RejectedClient> rejectedClients() {
         return store.rejectedClients(names);
-    }
-
-    /** Unlike the event for a rejected member, the response of the streams protocol says why. */
-    private record RejectedHeartbeats(ConnectionTraffic client)
-            implements MessageObserver<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
-        @Override
-        public ApiKeys apiKey() {
-            return ApiKeys.STREAMS_GROUP_HEARTBEAT;
-        }
-
-        @Override
-        public void observe(
-                StreamsGroupHeartbeatRequestData request,
-                StreamsGroupHeartbeatResponseData response,
-                AuthorizableRequestContext sender) {
-            // A member that leaves, or whose group was deleted, is not kept out.
-            boolean ending = request.memberEpoch() < 0
-                    || (request.memberEpoch() > 0 && response.errorCode() == Errors.GROUP_ID_NOT_FOUND.code());
-            if (response.errorCode() != Errors.NONE.code() && !ending) {
-                client.failed(
-                        Failure.Target.of(Operation.JOIN, request.groupId()),
-                        Errors.forCode(response.errorCode()),
-                        Objects.requireNonNullElse(response.errorMessage(), ""));
-            }
-        }
     }
 }

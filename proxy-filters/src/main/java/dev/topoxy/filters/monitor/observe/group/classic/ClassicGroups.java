@@ -1,15 +1,14 @@
 package dev.topoxy.filters.monitor.observe.group.classic;
 
 import dev.topoxy.core.filter.ClientConnection;
-import dev.topoxy.core.filter.Feature;
-import dev.topoxy.core.filter.Filter;
 import dev.topoxy.core.filter.Observer;
+import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.monitor.observe.group.GroupRegistry;
 import java.util.List;
 
 /** Follows the consumers and Streams applications that use the classic group protocol. */
-public final class ClassicGroups implements Feature {
+public final class ClassicGroups implements ObservingFeature {
 
     private final GroupRegistry groups;
     private final Drafts drafts;
@@ -18,11 +17,6 @@ public final class ClassicGroups implements Feature {
     public ClassicGroups(GroupRegistry groups, HeapShare share) {
         this.groups = groups;
         this.drafts = new Drafts(share, groups::nanoTime);
-    }
-
-    @Override
-    public List<Filter<?, ?>> filters(ClientConnection connection) {
-        return List.of();
     }
 
     @Override

@@ -8,18 +8,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the heartbeats on one connection. */
-final class HeartbeatObserver implements FieldObserver {
+record HeartbeatObserver(MemberConnection connection) implements FieldObserver {
     private static final Field GROUP = Field.inRequest(ApiKeys.HEARTBEAT, "group_id");
     private static final Field GENERATION = Field.inRequest(ApiKeys.HEARTBEAT, "generation_id");
     private static final Field MEMBER = Field.inRequest(ApiKeys.HEARTBEAT, "member_id");
     private static final Field ERROR = Field.inResponse(ApiKeys.HEARTBEAT, "error_code");
     private static final FieldSelection SELECTION = FieldSelection.of(GROUP, GENERATION, MEMBER, ERROR);
-
-    private final MemberConnection connection;
-
-    HeartbeatObserver(MemberConnection connection) {
-        this.connection = connection;
-    }
 
     @Override
     public FieldSelection selection() {

@@ -23,43 +23,27 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the joins on one connection: the member's subscription, and those of all members if it becomes their leader. */
 final class JoinObserver implements FieldObserver {
-    private static final Field GROUP = request("group_id");
-    private static final Field SESSION_TIMEOUT = request("session_timeout_ms");
-    private static final Field REBALANCE_TIMEOUT = request("rebalance_timeout_ms");
-    private static final Field CLAIMED_MEMBER = request("member_id");
-    private static final Field INSTANCE = request("group_instance_id");
-    private static final Field TYPE = request("protocol_type");
-    private static final Field OFFERS = request("protocols");
-    private static final Field OFFERED_ASSIGNOR = request("protocols.name");
-    private static final Field OFFERED_SUBSCRIPTION = request("protocols.metadata");
-    private static final Field REASON = request("reason");
+    private static final FieldSelection.Builder JOIN_GROUP = FieldSelection.builder(ApiKeys.JOIN_GROUP);
+    private static final Field GROUP = JOIN_GROUP.request("group_id");
+    private static final Field SESSION_TIMEOUT = JOIN_GROUP.request("session_timeout_ms");
+    private static final Field REBALANCE_TIMEOUT = JOIN_GROUP.request("rebalance_timeout_ms");
+    private static final Field CLAIMED_MEMBER = JOIN_GROUP.request("member_id");
+    private static final Field INSTANCE = JOIN_GROUP.request("group_instance_id");
+    private static final Field TYPE = JOIN_GROUP.request("protocol_type");
+    private static final Field OFFERS = JOIN_GROUP.request("protocols");
+    private static final Field OFFERED_ASSIGNOR = JOIN_GROUP.request("protocols.name");
+    private static final Field OFFERED_SUBSCRIPTION = JOIN_GROUP.request("protocols.metadata");
+    private static final Field REASON = JOIN_GROUP.request("reason");
 
-    private static final Field ERROR = response("error_code");
-    private static final Field GENERATION = response("generation_id");
-    private static final Field ASSIGNOR = response("protocol_name");
-    private static final Field MEMBER = response("member_id");
-    private static final Field OTHERS = response("members");
-    private static final Field OTHER_MEMBER = response("members.member_id");
-    private static final Field OTHER_SUBSCRIPTION = response("members.metadata");
+    private static final Field ERROR = JOIN_GROUP.response("error_code");
+    private static final Field GENERATION = JOIN_GROUP.response("generation_id");
+    private static final Field ASSIGNOR = JOIN_GROUP.response("protocol_name");
+    private static final Field MEMBER = JOIN_GROUP.response("member_id");
+    private static final Field OTHERS = JOIN_GROUP.response("members");
+    private static final Field OTHER_MEMBER = JOIN_GROUP.response("members.member_id");
+    private static final Field OTHER_SUBSCRIPTION = JOIN_GROUP.response("members.metadata");
 
-    private static final FieldSelection SELECTION = FieldSelection.of(
-            GROUP,
-            SESSION_TIMEOUT,
-            REBALANCE_TIMEOUT,
-            CLAIMED_MEMBER,
-            INSTANCE,
-            TYPE,
-            OFFERS,
-            OFFERED_ASSIGNOR,
-            OFFERED_SUBSCRIPTION,
-            REASON,
-            ERROR,
-            GENERATION,
-            ASSIGNOR,
-            MEMBER,
-            OTHERS,
-            OTHER_MEMBER,
-            OTHER_SUBSCRIPTION);
+    private static final FieldSelection SELECTION = JOIN_GROUP.build();
 
     /** Clients offer a few assignors. An offer can take three bytes, and reading it takes microseconds. */
     private static final int MAX_OFFERS = 16;
@@ -81,14 +65,6 @@ final class JoinObserver implements FieldObserver {
         this.connection = connection;
         this.groups = groups;
         this.drafts = drafts;
-    }
-
-    private static Field request(String path) {
-        return Field.inRequest(ApiKeys.JOIN_GROUP, path);
-    }
-
-    private static Field response(String path) {
-        return Field.inResponse(ApiKeys.JOIN_GROUP, path);
     }
 
     @Override

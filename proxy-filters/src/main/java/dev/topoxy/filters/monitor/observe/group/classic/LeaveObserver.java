@@ -20,14 +20,8 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
 /** Reads which members leave their group, or are removed from it by an admin client. */
-final class LeaveObserver implements MessageObserver<LeaveGroupRequestData, LeaveGroupResponseData> {
-    private final ConnectionId connection;
-    private final GroupRegistry groups;
-
-    LeaveObserver(ConnectionId connection, GroupRegistry groups) {
-        this.connection = connection;
-        this.groups = groups;
-    }
+record LeaveObserver(ConnectionId connection, GroupRegistry groups)
+        implements MessageObserver<LeaveGroupRequestData, LeaveGroupResponseData> {
 
     @Override
     public ApiKeys apiKey() {
